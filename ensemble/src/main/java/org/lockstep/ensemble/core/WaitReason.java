@@ -29,9 +29,8 @@ public enum WaitReason {
                         + " If a majority of the disks is lost for good, see docs/recovery.md.";
             case NO_VIEW -> "If this lasts, start any missing voter, and check the voters' disks and logs.";
             case OTHER_HISTORY ->
-                "Start any missing voter. To give up this server's data, stop it, move lockstep-3 out of its dataDir"
-                        + " and dataLogDir, and start it. To continue from its data instead, stop all servers and"
-                        + " run zkServer.sh recover here (docs/recovery.md).";
+                "Start any missing voter: the history that has a majority then serves. If none has, stop all servers"
+                        + " and run zkServer.sh recover on the one whose data you want (docs/recovery.md).";
             case CLONED_DISK -> "Give it a data directory of its own.";
         };
     }

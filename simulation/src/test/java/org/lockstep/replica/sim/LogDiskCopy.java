@@ -37,6 +37,10 @@ final class LogDiskCopy {
         return staged.isEmpty() ? 0 : staged.get(0).viewId();
     }
 
+    private long stagedBase() {
+        return staged.isEmpty() ? -1 : staged.get(0).baseViewId();
+    }
+
     void clear() {
         slots.clear();
         unstage();
@@ -52,7 +56,7 @@ final class LogDiskCopy {
     }
 
     void begin(Position newFrom) {
-        boolean keeps = upTo != null && stagedFor() > newFrom.viewId() && newFrom.compareTo(from) >= 0;
+        boolean keeps = upTo != null && stagedBase() >= newFrom.viewId() && newFrom.compareTo(from) >= 0;
         if (!keeps) {
             unstage();
         }
@@ -72,7 +76,7 @@ final class LogDiskCopy {
         dropLostEnd(range);
         requireNoGap(range, upTo);
         long newest = addViews(range);
-        if ((partsOf == null ? stagedFor() : partsOf.viewId()) <= newest) {
+        if ((partsOf == null ? stagedBase() : partsOf.baseViewId()) < newest) {
             unstage();
         }
         range.slots().stream().filter(slot -> slot.position().compareTo(upTo) > 0)
@@ -88,7 +92,7 @@ final class LogDiskCopy {
         boolean continues = value.equals(partsOf);
         requireNoGap(range, continues ? partsEnd : upTo);
         addViews(range);
-        if (!continues && stagedFor() != value.viewId()) {
+        if (!continues && (stagedFor() != value.viewId() || stagedBase() != value.baseViewId())) {
             unstage();
         }
         range.slots().stream().filter(slot -> slot.position().compareTo(upTo) > 0)

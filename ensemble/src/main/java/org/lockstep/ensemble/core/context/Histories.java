@@ -20,6 +20,7 @@ import org.lockstep.ensemble.core.ViewRecord;
 @NullMarked
 public final class Histories {
     private final Context context;
+    private boolean isBound;
 
     /** What one process has said of its newest decided view. */
     static final class Claim {
@@ -37,6 +38,15 @@ public final class Histories {
 
     Histories(Context context) {
         this.context = context;
+    }
+
+    /** This server has data of its history, or is about to receive some. Until then it takes any newer view. */
+    public void bind() {
+        isBound = true;
+    }
+
+    public boolean isBound() {
+        return isBound;
     }
 
     /**
@@ -105,7 +115,9 @@ public final class Histories {
         Claim claim = peer.claim;
         ViewRecord own = context.electorate.decided();
         long ownId = own == null ? 0 : own.viewId();
-        boolean conflicts = own != null && own.lineage().differsAt(Math.min(ownId, claim.viewId), claim.lineage)
+        boolean conflicts = own != null
+                        && (isBound || claim.viewId <= ownId)
+                        && own.lineage().differsAt(Math.min(ownId, claim.viewId), claim.lineage)
                 || claim.lineage.drops(stable, ownId, claim.viewId);
         if (conflicts && !claim.conflicts) {
             context.peers.disregard(peer);

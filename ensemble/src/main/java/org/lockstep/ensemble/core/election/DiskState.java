@@ -83,9 +83,9 @@ public final class DiskState {
         return view.equals(installed);
     }
 
-    /** The base of {@code view} is staged here and flushed. What was staged for another value of the same view stays. */
+    /** The base of {@code view} is staged here and flushed. What was staged for another value of the same view and base stays. */
     void staged(ViewRecord view) {
-        staged.removeIf(other -> other.viewId() < view.viewId());
+        staged.removeIf(other -> other.viewId() < view.viewId() || isReplacedBy(other, view));
         staged.add(view);
     }
 
@@ -132,7 +132,13 @@ public final class DiskState {
         return closedAt != null && installedAs.equals(writer);
     }
 
+    /** The log cannot hold two bases that end in different views. */
+    private static boolean isReplacedBy(ViewRecord staged, ViewRecord view) {
+        return staged.viewId() == view.viewId() && staged.baseViewId() != view.baseViewId();
+    }
+
     void beginStaging(ViewRecord view) {
+        staged.removeIf(other -> isReplacedBy(other, view));
         if (view.origin() == ViewRecord.Origin.RESTART_CUT) {
             stagingCutFor = view.viewId();
         }

@@ -54,7 +54,7 @@ public final class Election {
         acceptor.freeze(report);
     }
 
-    /** Records the decided view on this disk. Only right after {@link #reset}. */
+    /** Records the decided view on this disk. */
     public void storeDecided() {
         acceptor.storeDecided();
     }

@@ -375,7 +375,7 @@ public final class EnsembleMember {
             context.peers.asksToJoin(from.serverId(), request);
         } else if (message instanceof Message.Decided decided) {
             if (context.electorate.mayReportViews(from.serverId()) || decided.view().countedVoterIds().contains(from.serverId())) {
-                lifecycle.learnDecided(decided.view());
+                lifecycle.hearOf(decided.view());
             }
         } else if (message instanceof Message.Obstacle obstacle) {
             context.obstacles.receive(obstacle);
@@ -391,7 +391,7 @@ public final class EnsembleMember {
     private void onElection(MemberId from, Message message) {
         if (message instanceof Message.Prepare prepare) {
             if (prepare.previous() != null) {
-                lifecycle.learnDecided(prepare.previous());
+                lifecycle.hearOf(prepare.previous());
             }
             if (isCurrent(from, prepare.viewId())) {
                 election.onPrepare(from, prepare, lifecycle.active());

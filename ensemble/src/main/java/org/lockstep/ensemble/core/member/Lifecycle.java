@@ -80,6 +80,9 @@ final class Lifecycle {
         stall = new StallWatch(context);
         causes = new ViewChangeCause(context);
         decided = found.decided();
+        if (!isBlank()) {
+            context.histories.bind();
+        }
         context.electorate.decided(decided, context.now);
         context.followElectorate();
     }
@@ -305,15 +308,35 @@ final class Lifecycle {
                 exclude("it lacks the catch-up data for view " + view.viewId());
             }
         }
-        if (outside != null && !isInstalling() && ViewRecord.hasHistories(view)) {
-            election.storeDecided(); // the next process must know which history its state has followed
+        storeDecided();
+    }
+
+    /** A peer names this view. An empty server talks to every ensemble, so it can pass on a view of another one. */
+    void hearOf(ViewRecord view) {
+        if (decided == null || !context.histories.isBound() || view.ensembleId().equals(decided.ensembleId())) {
+            learnDecided(view);
+        }
+    }
+
+    /** This server is about to receive data from outside the view. */
+    void bindToHistory() {
+        if (!context.histories.isBound()) {
+            context.histories.bind();
+            storeDecided();
+        }
+    }
+
+    /** The next process must know which history its state has followed. */
+    private void storeDecided() {
+        if (outside != null && !isInstalling() && context.histories.isBound() && ViewRecord.hasHistories(decided)) {
+            election.storeDecided();
         }
     }
 
     /** A server of another history gets only a status, so that it notices the conflict too. */
     void onOtherHistory(MemberId from, Message message) {
         if (context.histories.isOutvoted()) {
-            outvoted = true;
+            outvoted = context.histories.isBound();
             exclude("a majority of the voters serves another history");
         } else if (message instanceof Message.Status other && !other.answers()) {
             context.out.send(from.serverId(), greeting().asAnswer());
@@ -361,6 +384,7 @@ final class Lifecycle {
 
     private void install(ViewRecord view, MemberId as, Effect.Base base, String cause) {
         disk.checkInstall(view);
+        context.histories.bind();
         // The log is cut at the trim, because no slot above it will ever be delivered.
         long recordNumber = context.out.install(view, as, base);
         role.become(new Role.Installing(recordNumber, role.get()), cause, view);

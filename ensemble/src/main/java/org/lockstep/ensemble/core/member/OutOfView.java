@@ -9,6 +9,7 @@ import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.context.Peers;
 import org.lockstep.ensemble.core.election.Joining;
 import org.lockstep.ensemble.core.following.Outside;
 
@@ -39,10 +40,17 @@ final class OutOfView implements RoleHandler {
             return;
         }
         Outside.Wish wish = outside.tick(lifecycle.greeting(), lifecycle.decided());
+        if (outside.feederId() != Peers.NOBODY && isFeederOfKnownView()) {
+            lifecycle.bindToHistory();
+        }
         if (wish == Outside.Wish.COORDINATE && lifecycle.mayCoordinate()) {
             outside.backOff();
             lifecycle.coordinate(null, context.now - outside.aloneNanos());
         }
+    }
+
+    private boolean isFeederOfKnownView() {
+        return context.peers.liveViewOf(outside.feederId()) <= lifecycle.decidedViewId();
     }
 
     @Override
@@ -60,6 +68,7 @@ final class OutOfView implements RoleHandler {
         } else if (message instanceof Message.Transfer transfer
                 && lifecycle.isElecting(transfer.value().viewId())) {
             outside.postponeProbes();
+            lifecycle.bindToHistory();
             joining.onTransfer(transfer);
         } else if (!outside.onMessage(from, message, lifecycle.decided())) {
             return false;
