@@ -55,7 +55,7 @@ public record Lineage(List<History> histories) {
         return remembers(viewId) && other.remembers(viewId) && !Objects.equals(at(viewId), other.at(viewId));
     }
 
-    private boolean remembers(long viewId) {
+    boolean remembers(long viewId) {
         return histories.size() < HISTORIES_MAX || at(viewId) != null;
     }
 

@@ -79,6 +79,15 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
         return own != null && own.firstViewId() == viewId ? own : null;
     }
 
+    /** Names the history of this view or an earlier one, for backups. Null for a later view, or one that is too old to tell. */
+    public String historyName(long ofViewId) {
+        if (ofViewId > viewId || !lineage.remembers(ofViewId)) {
+            return null;
+        }
+        Lineage.History history = lineage.at(ofViewId);
+        return Long.toHexString(history == null ? 0 : history.id());
+    }
+
     /** Whether it continues from the newest of the restored disks. */
     public boolean isRestore() {
         return newHistory() != null && newHistory().loss() == Lineage.Loss.RESTORE;

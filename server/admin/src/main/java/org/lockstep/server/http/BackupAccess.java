@@ -19,14 +19,14 @@ import org.lockstep.state.acl.Identities;
  * @param unrestricted whether it may download everything, whatever the ACLs say
  * @param identities what its password proves; its address grants nothing, because that may be a proxy's
  * @param refusal why it could not read anything as a client, or null
- * @param ensembleId null before the first view
+ * @param view the newest decided one; null before the first
  */
 @NullMarked
 record BackupAccess(
         boolean unrestricted,
         Identities identities,
         @Nullable String refusal,
-        @Nullable UUID ensembleId,
+        @Nullable ViewRecord view,
         Path dataDirectory) {
 
     /** On the main event loop. */
@@ -41,7 +41,7 @@ record BackupAccess(
                 privileged || server.backupSource().replica().state().options().skipAcl(),
                 identities,
                 locksOut ? "this server requires clients to authenticate in a way that the caller did not" : null,
-                view == null ? null : view.ensembleId(),
+                view,
                 server.stateDirectory());
     }
 
@@ -58,6 +58,7 @@ record BackupAccess(
      * Identifies one continuous backup of this caller in this ensemble, without revealing its name or password hash.
      */
     String keyOf(String reader) {
+        UUID ensembleId = view == null ? null : view.ensembleId();
         MessageDigest hash = Digest.sha256();
         hash.update(identities.encoded());
         return HexFormat.of().formatHex(hash.digest((ensembleId + " " + reader).getBytes(StandardCharsets.UTF_8)));

@@ -56,15 +56,19 @@ final class SnapshotCommand implements Command.Work {
             return failed(400, "after= is not a valid log position; use zkBackup.sh --follow, which sets it");
         }
         BackupAccess access = facts.ask(server -> BackupAccess.of(server, query));
-        if (access == null || access.ensembleId() == null) {
+        if (access == null || access.view() == null) {
             return null;
         }
         if (access.refusal() != null) {
             return Map.of("error", BackupAccess.denied(access.refusal()));
         }
-        String ensemble = access.ensembleId().toString();
+        String ensemble = access.view().ensembleId().toString();
         if (!query.parameters().getOrDefault("ensemble", ensemble).equals(ensemble)) {
             return failed(410, "this server belongs to another ensemble than the backup");
+        }
+        String history = after == null ? null : access.view().historyName(after.viewId());
+        if (history != null && !query.parameters().getOrDefault("history", history).equals(history)) {
+            return failed(410, "this server has another history than the backup, because disks were restored");
         }
         if ("false".equalsIgnoreCase(query.parameters().get("streaming"))) {
             return checkpoint(facts);
@@ -149,7 +153,7 @@ final class SnapshotCommand implements Command.Work {
         boolean isHeld = log.take(server -> server.backupSource().replica().copies()
                 .hold(Positions.ofMark(server.backupSource().state().mark())));
         LiveState copy = options == null || !isHeld ? null
-                : (LiveState) take(facts, (source, zxid) -> LiveState.of(source.state(), zxid, options, access.ensembleId(),
+                : (LiveState) take(facts, (source, zxid) -> LiveState.of(source.state(), zxid, options, access.view(),
                         source.replica().clock()::timeMillis));
         if (copy == null) {
             log.release();

@@ -5,9 +5,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.UUID;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.state.StateOptions;
@@ -27,14 +28,14 @@ public final class LiveState implements OutgoingCopy {
     private final KeptState.Head head;
     /** The same checkpoint as {@link #export}. */
     private final StoredTree tree;
-    private final UUID ensembleId;
+    private final ViewRecord decided;
 
-    private LiveState(OutgoingState export, KeptState.Head head, StateSnapshot snapshot, StoredTree tree, UUID ensembleId) {
+    private LiveState(OutgoingState export, KeptState.Head head, StateSnapshot snapshot, StoredTree tree, ViewRecord decided) {
         this.snapshot = snapshot;
         this.export = export;
         this.head = head;
         this.tree = tree;
-        this.ensembleId = ensembleId;
+        this.decided = decided;
     }
 
     /**
@@ -43,7 +44,7 @@ public final class LiveState implements OutgoingCopy {
      * @param options of the server's state machine
      * @param timeMillis the clock of the log's batches
      */
-    public static LiveState of(StateStore state, long zxid, StateOptions options, UUID ensembleId, LongSupplier timeMillis) {
+    public static LiveState of(StateStore state, long zxid, StateOptions options, ViewRecord decided, LongSupplier timeMillis) {
         StateSnapshot snapshot = state.snapshot(LiveSnapshot.GROWTH_BYTES_MAX);
         OutgoingState export = null;
         LiveState copy = null;
@@ -52,7 +53,7 @@ public final class LiveState implements OutgoingCopy {
             export = tree.lastZxid() < zxid ? null : state.export(CHUNK_BYTES, LiveSnapshot.GROWTH_BYTES_MAX);
             if (export != null && Arrays.equals(export.mark(), snapshot.mark())) { // else a checkpoint came in between
                 KeptState.Head head = new KeptState.Head(timeMillis.getAsLong(), Positions.ofMark(export.mark()), options);
-                copy = new LiveState(export, head, snapshot, tree, ensembleId);
+                copy = new LiveState(export, head, snapshot, tree, decided);
             }
             return copy;
         } finally {
@@ -88,7 +89,8 @@ public final class LiveState implements OutgoingCopy {
 
     @Override
     public Map<String, String> headers() {
-        return Map.of("last_zxid", "0x" + Long.toHexString(tree.lastZxid()), "ensemble_id", ensembleId.toString());
+        return Map.of("last_zxid", "0x" + Long.toHexString(tree.lastZxid()), "ensemble_id", decided.ensembleId().toString(),
+                "history", Objects.requireNonNullElse(decided.historyName(head.position().viewId()), "unknown"));
     }
 
     @Override

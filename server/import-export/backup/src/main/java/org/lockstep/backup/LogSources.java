@@ -44,6 +44,11 @@ final class LogSources implements AutoCloseable {
     /** Null if a server of an older release has not named it. */
     private volatile @Nullable String ensembleId;
 
+    /** The history of the saved state, until a view has come that names it and the later ones. */
+    private volatile @Nullable String stateHistory;
+
+    private volatile @Nullable ViewRecord newestView;
+
     private volatile int active;
     private int stateSource;
     private @Nullable Long refusedSinceNanos;
@@ -65,10 +70,12 @@ final class LogSources implements AutoCloseable {
     }
 
     /** Server number {@code source} is sending a state that stands at {@code from}. */
-    void begin(int source, Position from, @Nullable String ensemble) {
+    void begin(int source, Position from, @Nullable String ensemble, @Nullable String history) {
         stateSource = source;
         active = source;
         ensembleId = ensemble;
+        stateHistory = history;
+        newestView = null;
         position = from;
         refusedSinceNanos = null;
         health.put(servers.get(source), Health.READY);
@@ -136,6 +143,7 @@ final class LogSources implements AutoCloseable {
                 throw RefusedException.gone(server + " belongs to another ensemble than the backup");
             }
             ensembleId = id;
+            newestView = view;
         }
         return segment;
     }
@@ -153,7 +161,10 @@ final class LogSources implements AutoCloseable {
 
     private String parameters(Position after) {
         String ensemble = ensembleId;
-        return "after=" + KeptOrder.text(after) + reader + (ensemble == null ? "" : "&ensemble=" + ensemble);
+        ViewRecord view = newestView;
+        String history = view == null ? stateHistory : view.historyName(after.viewId());
+        return "after=" + KeptOrder.text(after) + reader + (ensemble == null ? "" : "&ensemble=" + ensemble)
+                + (history == null ? "" : "&history=" + history);
     }
 
     private void keepOnStandby(int number) {
