@@ -1,0 +1,154 @@
+package org.lockstep.compat.migration;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.compat.admin.ScriptRunner.Run;
+import org.lockstep.compat.clients.Await;
+import org.lockstep.compat.clients.Cleanup;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
+import org.lockstep.compat.servers.ServerOptions;
+
+/** Restored servers that cannot start say why, and their advice works. */
+@Tag("slow")
+@Tag("release")
+class RestoreAdviceTest {
+    private static final String RECOVER = "stop all servers and run zkServer.sh recover ";
+
+    @TempDir
+    Path directory;
+
+    @RegisterExtension
+    final Cleanup cleanup = new Cleanup();
+
+    private CopiedEnsemble ensemble;
+
+    private void start(Consumer<ServerOptions> settings) throws Exception {
+        ensemble = cleanup.closeLater(new CopiedEnsemble(Kind.LOCKSTEP, 3, 0, directory, settings));
+        ensemble.start(1, 2, 3);
+    }
+
+    private void restoreCopiesOfDifferentAges(Consumer<ServerOptions> settings) throws Exception {
+        start(settings);
+        ensemble.copyInTurn(1, 2, 3);
+        ensemble.kill(1, 2, 3);
+        ensemble.restore(1, 2, 3);
+    }
+
+    /** Checks srvr, the log, status and doctor. */
+    private void assertAdvises(int id, String... phrases) throws Exception {
+        for (String phrase : phrases) {
+            Await.until(
+                    ensemble.server(id), () -> ensemble.server(id).word("srvr").contains(phrase));
+            Await.logged(ensemble.server(id), phrase);
+        }
+        for (Run run : List.of(ensemble.status(), ensemble.zkServer(id, "doctor"))) {
+            for (String phrase : phrases) {
+                assertTrue(run.out().replaceAll("\\s+", " ").contains(phrase), run::toString);
+            }
+        }
+    }
+
+    @Test
+    void aMissingVoterIsNamedAndStartingItHelps() throws Exception {
+        restoreCopiesOfDifferentAges(each -> {});
+        ensemble.launch(2, 3);
+        assertAdvises(2, "Start server 1 on the original data or a copy of it", RECOVER + "on server 3");
+
+        ensemble.start(1);
+        ensemble.assertAllHave("before1", "before2", "before3");
+    }
+
+    @Test
+    void anEmptyVoterIsNamedAndRecoveryHelps() throws Exception {
+        restoreCopiesOfDifferentAges(CopiedEnsemble::separateLog);
+        ensemble.wipe(1);
+        ensemble.launch(1, 2, 3);
+        assertAdvises(3, "Start server 1 on the original data or a copy of it", RECOVER + "on server 3");
+
+        ensemble.recoverFrom(3);
+        ensemble.assertAllHave("before1", "before2", "before3");
+    }
+
+    @Test
+    void theOnlyCopyThatIsLeftCanBeRecovered() throws Exception {
+        start(each -> {});
+        ensemble.write(2, "old");
+        ensemble.snapshot(2);
+        ensemble.write(2, "lost");
+        ensemble.kill(1, 2, 3);
+        ensemble.wipe(1, 3);
+        ensemble.restore(2);
+        ensemble.launch(1, 2, 3);
+        assertAdvises(2, "empty disk", "docs/recovery.md");
+
+        ensemble.recoverFrom(2);
+        ensemble.assertAllHave("old");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void mixedReleasesWaitForRecovery(int oldServer) throws Exception {
+        restoreCopiesOfDifferentAges(Release.latest()::install);
+        for (int id : ensemble.all()) {
+            if (id != oldServer) {
+                Release.installThisBuild(ensemble.options(id));
+            }
+        }
+        ensemble.launch(1, 2, 3);
+        assertAdvises(2, "an older release", RECOVER + "on the one whose --dry-run shows the highest zxid");
+
+        ensemble.stop(1, 2, 3);
+        assertTrue(lastZxid(3) > Math.max(lastZxid(1), lastZxid(2)));
+        ensemble.recoverFrom(3);
+        ensemble.assertAllHave("before1", "before2", "before3");
+    }
+
+    private long lastZxid(int id) throws Exception {
+        return Long.decode(
+                ensemble.zkServer(id, "recover", "--dry-run").out().replaceFirst("(?s).*Last zxid +(\\S+).*", "$1"));
+    }
+
+    /** Servers 1 and 3 run, each with its own history. */
+    private void meetWithoutMajority() throws Exception {
+        start(each -> {});
+        ensemble.write(1, "old");
+        ensemble.stop(3, 2, 1);
+        ensemble.copy(1, 2);
+        ensemble.start(1, 2, 3);
+        ensemble.write(3, "lost");
+        ensemble.stop(1, 2, 3);
+        ensemble.restore(1, 2);
+        ensemble.start(1, 2);
+        ensemble.write(1, "new");
+        ensemble.stop(1, 2);
+        ensemble.launch(1, 3);
+    }
+
+    @Test
+    void twoHistoriesWithoutAMajorityWaitForTheMissingVoter() throws Exception {
+        meetWithoutMajority();
+        assertAdvises(3, "another history", "Start any missing voter");
+
+        ensemble.start(2);
+        ensemble.assertAllHave("old", "new");
+        ensemble.assertMovedAside(3);
+    }
+
+    @Test
+    void twoHistoriesWithoutAMajorityCanBeRecovered() throws Exception {
+        meetWithoutMajority();
+        assertAdvises(3, RECOVER + "here");
+
+        ensemble.recoverFrom(3);
+        ensemble.assertAllHave("old", "lost");
+    }
+}
