@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.lockstep.compat.formats.PeerFormatsTest.promise;
 import static org.lockstep.ensemble.codec.ProtocolVersions.translate;
 
+import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +25,12 @@ import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.replica.apply.StateViews;
+import org.lockstep.replica.disk.Positions;
+import org.lockstep.state.StateBase;
+import org.lockstep.state.StateOptions;
+import org.lockstep.state.machine.StateMachine;
+import org.lockstep.store.StateStore;
 
 /** The records of feature level 5, the messages of protocol version 6, and what older peers receive instead. */
 class Level5FormatsTest {
@@ -65,10 +72,28 @@ class Level5FormatsTest {
         PeerFormatsTest.add(golden, "followed view", AcceptorRecord.after(VIEW));
         try (DataDirectory directory = Samples.newDirectory(dataDir)) {
             directory.markFeatureLevel(5);
+            addDisconnectedSession(golden, directory);
         }
         golden.add("lockstep-7");
         Files.readAllLines(dataDir.resolve("lockstep-7")).forEach(golden::add);
         golden.verify();
+    }
+
+    private static void addDisconnectedSession(GoldenFile golden, DataDirectory directory) throws Exception {
+        try (StateStore state = StateStore.open(directory, Samples.STORAGE, new MetricRegistry())) {
+            StateMachine machine = new StateMachine(state, StateOptions.DEFAULTS);
+            long sessionId = FixedLog.applyLevel4(machine, golden);
+            StateViews.begin(machine, VIEW);
+            machine.noteDisconnected(owner -> true);
+            state.writeWithoutMerging(machine.freeze(Positions.toMark(Samples.POSITION)));
+            state.forEach(
+                    StateBase.Table.SESSIONS,
+                    (key, value) -> golden.add("session with its highest visible zxid", value));
+
+            StateMachine reopened = new StateMachine(state, StateOptions.DEFAULTS);
+            assertEquals(2, reopened.eventPosition(sessionId));
+            assertEquals(0x8_0000_0000L, reopened.highestVisibleZxid(sessionId));
+        }
     }
 
     @Test
