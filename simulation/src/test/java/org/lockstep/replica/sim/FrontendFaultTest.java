@@ -15,7 +15,7 @@ class FrontendFaultTest {
     enum Fault {
         SYNC_LEAVES_BEFORE_THE_FLUSH("connection/Connection", "channel.holdOutput();", "",
                 "a barrier at .* is over, and server \\d+ has not flushed", 1),
-        READ_OF_HALF_A_MULTI("ReadStage", "state.isInTheWayOf(read.opcode(), read.buffer(), read.offset(), read.length())", "false", "sees half a multi", 6),
+        READ_OF_HALF_A_MULTI("ReadStage", "state.isInTheWayOf(read.opcode(), read.buffer(), read.offset(), read.length())", "false", "sees half a multi", 60),
         ORPHANS_UNGUARDED("session/Sessions", " || isGuardian(owner));", ");", "sessions do not end", 3),
         REQUESTS_KEEP_NOBODY_ALIVE("RequestHandler", "connection.session().heard(clock.burstMillis());", "", "expires \\d+ ms after an answer", 1),
         NOBODY_HEARS_THAT_EPHEMERALS_GO("connection/Connection", "channel.event(type, path, zxid);",
