@@ -252,26 +252,6 @@ print_version() {
     exec "$JAVA" -cp "$SERVER_CLASSPATH" org.lockstep.server.admin.Version
 }
 
-# usable_cpus ROOT: prints how many CPUs this process may use, counting the limits of its cgroup (v1 or v2) and of those above.
-usable_cpus() {
-    local root=${1%/} cpus controllers group directory limit quota period
-    cpus=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
-    [[ ! -r $root/proc/self/cgroup ]] || while IFS=: read -r _ controllers group; do
-        [[ -z $controllers || ,$controllers, == *,cpu,* ]] || continue
-        group=${group%/}/
-        while [[ $group == */* ]]; do
-            group=${group%/*}
-            directory=$root/sys/fs/cgroup${controllers:+/cpu}$group
-            limit=$(cat "$directory"/cpu.{max,cfs_quota_us,cfs_period_us} 2>/dev/null) || :
-            quota=${limit%%[[:space:]]*} period=${limit##*[[:space:]]}
-            if [[ $quota =~ ^[0-9]+$ ]] && ((quota < cpus * period)); then
-                cpus=$(((quota + period - 1) / period))
-            fi
-        done
-    done <"$root/proc/self/cgroup"
-    echo "$cpus"
-}
-
 # system_properties FLAGS: sets PROPERTIES to the -D flags among them. A heap size, an agent or a JMX port is meant for other JVMs.
 system_properties() {
     local flag flags

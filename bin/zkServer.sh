@@ -11,7 +11,6 @@ while [[ -L $self ]]; do link=$(readlink "$self") && [[ $link == /* ]] && self=$
 
 readonly START_TENTHS=300
 readonly STOP_TENTHS=300
-readonly FEW_CPUS=4
 readonly RELOAD_TENTHS=600
 readonly LOG_NAME=zookeeper-${USER:-}-server-$HOSTNAME
 readonly OUT=$ZOO_LOG_DIR/$LOG_NAME.out
@@ -133,7 +132,7 @@ has_ended() {
     ! kill -0 "$pid" 2>/dev/null || [[ $(cut -d ' ' -f 3 "/proc/$pid/stat" 2>/dev/null) == Z ]]
 }
 
-# Sets TUNING, the flags for the collector and the compilers. docs/production.md says what they gain. LockstepProcess has a copy.
+# Sets TUNING, the flags for speed and memory. docs/production.md says what they gain. LockstepProcess has a copy.
 find_tuning() {
     # G1 never moves what takes half of a region. In smaller ones large znodes would leave no room in one piece for a large answer.
     TUNING=(-XX:+IgnoreUnrecognizedVMOptions -XX:G1HeapRegionSize=4m)
@@ -141,14 +140,6 @@ find_tuning() {
     ((JAVA_MAJOR > 26)) || TUNING+=(-XX:+AlwaysActAsServerClassMachine)
     # The heap starts small and grows with the load. Unlike -Xms, this suits any -Xmx.
     [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *InitialRAM* ]] || TUNING+=(-XX:InitialRAMPercentage=0)
-    # Optimizing code that hardly runs again would slow a start and the first writes. Busy code soon reaches ten times the usual counts.
-    TUNING+=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
-        -XX:Tier4BackEdgeThreshold=400000)
-    # On few CPUs, the optimizing compiler would delay a member's writes for a minute after each start. Less inlining cuts its
-    # work, and costs some peak throughput.
-    if (($(usable_cpus /) <= FEW_CPUS)) && grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$CFG"; then
-        TUNING+=(-XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:LoopOptsCount=5)
-    fi
     # By default, an idle JVM wakes up 24 times a second to update jstat's counters and to look for unused monitors.
     TUNING+=(-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=1000)
     ((JAVA_MAJOR >= 25)) || TUNING+=(-XX:PerfDataSamplingInterval=1000)

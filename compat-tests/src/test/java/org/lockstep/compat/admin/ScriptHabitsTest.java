@@ -192,25 +192,6 @@ class ScriptHabitsTest {
         assertTrue(run.out().contains("Aborting due to java.lang.OutOfMemoryError"), run.toString());
     }
 
-    @Test
-    void cpuLimitsOfBothCgroupVersionsCount() throws Exception {
-        write("v1/proc/self/cgroup", "3:cpuset:/", "2:cpu,cpuacct:/docker/abc", "0::/");
-        write("v1/sys/fs/cgroup/cpu/cpu.cfs_quota_us", "150000");
-        write("v1/sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000");
-        write("v2/proc/self/cgroup", "0::/system.slice/zookeeper.service");
-        write("v2/sys/fs/cgroup/system.slice/cpu.max", "300000 100000");
-        write("v2/sys/fs/cgroup/system.slice/zookeeper.service/cpu.max", "max 100000");
-        write("unlimited/proc/self/cgroup", "1:cpu:/");
-        write("unlimited/sys/fs/cgroup/cpu/cpu.cfs_quota_us", "-1");
-        write("unlimited/sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000");
-        Run run = shell("""
-                . "$BIN/zkEnv.sh"
-                nproc() { echo 64; }
-                for root in v1 v2 unlimited none; do usable_cpus $root; done
-                """);
-        assertEquals(new Run(0, "2\n3\n64\n64\n", ""), run);
-    }
-
     private Run member(int id, String command) throws Exception {
         return shell("ZOO_LOG_DIR=$PWD/%1$d/logs \"$BIN/zkServer.sh\" %2$s %1$d/zoo.cfg".formatted(id, command));
     }

@@ -7,17 +7,7 @@ import java.util.Properties;
 /** Lockstep, from the classes on this JVM's class path or another build. {@code fsyncPolicy} is set as any other key of zoo.cfg. */
 public final class LockstepProcess extends ServerProcess {
     /** The flags of bin/zkServer.sh that affect speed and memory. */
-    private static final List<String> TUNING = List.of(
-            "-XX:+AlwaysActAsServerClassMachine",
-            "-XX:InitialRAMPercentage=0",
-            "-XX:Tier4InvocationThreshold=50000",
-            "-XX:Tier4MinInvocationThreshold=6000",
-            "-XX:Tier4CompileThreshold=150000",
-            "-XX:Tier4BackEdgeThreshold=400000");
-    /** What bin/zkServer.sh gives a member of an ensemble on a machine with few CPUs. */
-    private static final List<String> LESS_COMPILING = List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=4",
-            "-XX:LoopOptsCount=5");
-    private static final int FEW_CPUS = 4;
+    private static final List<String> TUNING = List.of("-XX:+AlwaysActAsServerClassMachine", "-XX:InitialRAMPercentage=0");
 
     public LockstepProcess(ServerOptions options) {
         super(options);
@@ -42,9 +32,6 @@ public final class LockstepProcess extends ServerProcess {
         boolean isThisBuild = options().lockstepJars() == null;
         if (isThisBuild) {
             flags.addAll(TUNING);
-        }
-        if (isThisBuild && options().serverId() != 0 && Runtime.getRuntime().availableProcessors() <= FEW_CPUS) {
-            flags.addAll(LESS_COMPILING);
         }
         return flags;
     }
