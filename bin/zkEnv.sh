@@ -186,17 +186,36 @@ use_native_dir() {
 }
 
 # find_archive server|tools: sets ARCHIVE to the file with those classes, already parsed and verified, and ARCHIVE_FLAGS. False if
-# 'zkServer.sh prepare' has not written it for this JVM and these jars. The JVM checks that too, and otherwise starts without it.
+# 'zkServer.sh prepare' has not written it for this JVM and these jars. The JVM has further checks, and starts without it if one fails.
 find_archive() {
     local jar
-    ARCHIVE=$SERVER_LIB/lockstep-$1-$JAVA_VERSION.jsa
+    name_archive "$1"
     # At a random address, the JVM would copy and rewrite most pages of this archive and of its own.
     ARCHIVE_FLAGS=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
     [[ -z ${LOCKSTEP_SERVER_JAR:-} && -r $ARCHIVE && $ARCHIVE != *:* ]] || return 1
     for jar in "$SERVER_LIB"/{,lib/}*.jar "$CLI_JAR"; do
         [[ ! $jar -nt $ARCHIVE ]] || return 1
     done
-    ARCHIVE_FLAGS+=("-XX:SharedArchiveFile=$ARCHIVE" -Xshare:auto '-Xlog:cds*=off,class+path=off')
+    if [[ $ARCHIVE == *.aot ]]; then
+        [[ -r $ARCHIVE.sum && $(<"$ARCHIVE.sum") == "$(aot_checksums)" ]] || return 1
+        ARCHIVE_FLAGS+=("-XX:AOTCache=$ARCHIVE" '-Xlog:aot*=off,cds*=off,class+path=off')
+    else
+        ARCHIVE_FLAGS+=("-XX:SharedArchiveFile=$ARCHIVE" -Xshare:auto '-Xlog:cds*=off,class+path=off')
+    fi
+}
+
+# name_archive server|tools: sets ARCHIVE. From JDK 25 on, the server's is an AOT cache, which also has profiles for the JIT.
+name_archive() {
+    ARCHIVE=$SERVER_LIB/lockstep-$1-$JAVA_VERSION
+    if [[ $1 == server ]] && ((JAVA_MAJOR >= 25)); then ARCHIVE+=.aot; else ARCHIVE+=.jsa; fi
+}
+
+# Prints the checksums and paths of the AOT cache and of what it was made from. The JVM can crash on a damaged cache. Before 25.0.4
+# it also overlooks changed jars (JDK-8377932), and would run the old classes after an upgrade.
+aot_checksums() {
+    local program=cksum
+    command -v cksum >/dev/null || program=md5sum
+    "$program" "$ARCHIVE" "$(real_path "$JAVA")" "$SERVER_LIB"/{,lib/}*.jar 2>/dev/null || :
 }
 
 # build NAME MAVEN_ARGUMENT...: builds a part of the source tree that is not built yet.

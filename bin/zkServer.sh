@@ -12,6 +12,7 @@ while [[ -L $self ]]; do link=$(readlink "$self") && [[ $link == /* ]] && self=$
 readonly START_TENTHS=300
 readonly STOP_TENTHS=300
 readonly RELOAD_TENTHS=600
+readonly TRAINING_SECONDS=8
 readonly LOG_NAME=zookeeper-${USER:-}-server-$HOSTNAME
 readonly OUT=$ZOO_LOG_DIR/$LOG_NAME.out
 
@@ -145,6 +146,19 @@ find_tuning() {
     ((JAVA_MAJOR >= 25)) || TUNING+=(-XX:PerfDataSamplingInterval=1000)
 }
 
+# False if the user's flags could stop the JVM when they are combined with the server's archive.
+flags_allow_archive() {
+    local conflicts='-X(share:on|X:(ArchiveClasses|AOT|\+AutoCreateShared))'
+    name_archive server
+    if [[ $ARCHIVE == *.aot ]]; then
+        # An AOT cache excludes every flag for class data sharing, and a file of flags may contain one.
+        conflicts+='|-Xshare|-XX:(Shared|DumpLoadedClassList|\+RecordDynamic|VMOptionsFile|Flags=)|[[:space:]]@'
+        # Without G1, the JVM exits if the cache's objects do not fit into the initial heap.
+        conflicts+='|Use(Serial|Parallel|Shenandoah|Z)GC|-UseG1GC|ActAsServerClassMachine'
+    fi
+    [[ ! "$SERVER_JVMFLAGS ${JVMFLAGS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" =~ $conflicts ]]
+}
+
 # Sets CMD, the server's whole command line.
 build_command() {
     local -a flags=("${OPENS[@]}" -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$ZOO_LOG_DIR" "-XX:OnOutOfMemoryError=kill -9 %p"
@@ -156,8 +170,7 @@ build_command() {
     flags+=(-Dlockstep.main=org.lockstep.server.Main)
     find_tuning
     flags+=("${TUNING[@]}")
-    # The JVM refuses to start with some combinations of archives.
-    if [[ ! "$SERVER_JVMFLAGS ${JVMFLAGS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" =~ -X(share:on|X:(ArchiveClasses|AOT|\+AutoCreateShared)) ]]; then
+    if flags_allow_archive; then
         find_archive server || :
         flags+=("${ARCHIVE_FLAGS[@]}")
     fi
@@ -204,13 +217,24 @@ make_archives() (
     new=$(mktemp -d "$SERVER_LIB/.prepare.XXXXXX") || return 0
     dir=$(mktemp -d "${TMPDIR:-/tmp}/lockstep.XXXXXX" 2>/dev/null) || dir=$new
     trap 'wait; rm -rf "$new" "$dir"' EXIT
-    "$JAVA" "${OPENS[@]}" -Xmx512m -XX:TieredStopAtLevel=1 -XX:-UsePerfData "-XX:ArchiveClassesAtExit=$new/server" \
+    name_archive server
+    if [[ $ARCHIVE == *.aot ]]; then
+        # Adapters are machine code, which can crash an image that runs on another CPU than it was built on.
+        recording=("-XX:AOTCacheOutput=$new/server" -XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
+        # The jar's manifest names the others. With lib/*, the cache would depend on the order in which the directory lists them.
+        recording+=(-cp "$SERVER_JAR")
+        load_seconds=$TRAINING_SECONDS
+    else
+        recording=("-XX:ArchiveClassesAtExit=$new/server" -XX:TieredStopAtLevel=1 -cp "$SERVER_CLASSPATH")
+        load_seconds=0
+    fi
+    "$JAVA" "${OPENS[@]}" -Xmx512m -XX:-UsePerfData "${recording[@]}" \
         "-Djava.io.tmpdir=$dir" "-Dlogback.configurationFile=$LOCKSTEP_HOME/conf/logback.xml" \
-        -cp "$SERVER_CLASSPATH" org.lockstep.server.TrainingRun "$dir" &>"$dir/out" &
+        org.lockstep.server.TrainingRun "$dir" "$load_seconds" &>"$dir/out" &
     trainer=$!
     until [[ -s $dir/zoo.cfg ]] || has_ended "$trainer"; do sleep 0.1; done
     # A JVM cannot write an archive while it uses one.
-    find_archive tools || :
+    name_archive tools
     rm -f "$ARCHIVE"
     if [[ -f $CLI_JAR ]] && USERS_CLASSPATH='' run_java "-XX:ArchiveClassesAtExit=$new/tools" \
         org.lockstep.cli.local.StartWait "$dir/zoo.cfg" "$trainer" &>/dev/null; then
@@ -223,9 +247,11 @@ make_archives() (
 
 # install_archive DIRECTORY server|tools
 install_archive() {
-    find_archive "$2" || :
+    name_archive "$2"
     # An archive that a power failure has cut short would crash the JVM at every start.
-    [[ -f $1/$2 ]] && sync "$1/$2" && chmod 444 "$1/$2" && mv -f "$1/$2" "$ARCHIVE"
+    [[ -f $1/$2 ]] && sync "$1/$2" && chmod 444 "$1/$2" && mv -f "$1/$2" "$ARCHIVE" || return 1
+    [[ $ARCHIVE == *.aot ]] || return 0
+    aot_checksums >"$1/sum" && chmod 444 "$1/sum" && mv -f "$1/sum" "$ARCHIVE.sum"
 }
 
 # On a full disk the file stays empty until the server has released the space of lockstep.reserve.
@@ -353,7 +379,7 @@ doctor() {
     build_command
     for word in "${CMD[@]}"; do
         case $word in
-            -Dcom.sun.management.jmxremote* | -javaagent:* | -agentlib:* | -agentpath:* | -XX:SharedArchiveFile=*) ;;
+            -Dcom.sun.management.jmxremote* | -javaagent:* | -agentlib:* | -agentpath:* | -XX:SharedArchiveFile=* | -XX:AOTCache=*) ;;
             "$ZOOMAIN") line+=(org.lockstep.server.doctor.Doctor) ;;
             *) line+=("$word") ;;
         esac

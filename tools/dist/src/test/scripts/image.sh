@@ -1,8 +1,4 @@
 # In a container of the image: the entry point writes the configuration and starts the server.
-# The archive must fit whatever the order in which the directory lists its jars.
-jars=$(printf '%s\n' /lockstep/lib/*.jar | sort -r | paste -sd :)
-java -Xshare:on "-XX:SharedArchiveFile=$(echo /lockstep/lib/lockstep-server-*.jsa)" -Xlog:class+load \
-    -cp "/lockstep/lib/lockstep-server.jar:$jars" org.lockstep.server.admin.Version | grep 'admin.Version source: shared'
 ls /lockstep/THIRD-PARTY-NOTICES.txt /lockstep/CHANGELOG.md
 # Earlier images had a system user, and their volumes belong to it.
 printf '%s\n' dataDir=/data dataLogDir=/datalog clientPort=2181 >/tmp/old.cfg

@@ -16,7 +16,7 @@ import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.handover.Inheritance;
 import org.lockstep.wire.door.InheritedListeners;
 
-/** The servers of a {@link WarmUp}. They run in this process and listen on loopback ports. */
+/** The servers of a {@link WarmUp} or a {@link TrainingLoad}. They run in this process, on loopback ports. */
 @NullMarked
 final class ScratchServers implements AutoCloseable {
     private static final InetAddress HOST = InetAddress.getLoopbackAddress();
@@ -67,20 +67,19 @@ final class ScratchServers implements AutoCloseable {
         return configs.get(0);
     }
 
-    /** Starts all servers, and returns the first once it serves. */
-    LockstepServer start() throws IOException, StartException {
+    /** Starts all servers, and returns them once they serve. */
+    List<LockstepServer> start() throws IOException, StartException {
         for (ServerConfig config : configs) {
             start(config, new InheritedListeners());
         }
-        LockstepServer first = started.get(0);
         long startNanos = System.nanoTime();
-        while (first.heir().service() != Inheritance.Service.FULL) {
+        while (started.stream().anyMatch(server -> server.heir().service() != Inheritance.Service.FULL)) {
             if (System.nanoTime() - startNanos > SERVING_WAIT_NANOS) {
                 throw new IOException("the scratch servers have formed no view");
             }
             LockSupport.parkNanos(CHECK_NANOS);
         }
-        return first;
+        return List.copyOf(started);
     }
 
     LockstepServer start(ServerConfig config, InheritedListeners listeners) throws StartException {

@@ -10,9 +10,11 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.server.config.ConfigException;
 
 /**
  * Run by {@code zkServer.sh prepare}, which archives the classes that this process loads. It starts a standalone server
@@ -26,15 +28,16 @@ public final class TrainingRun {
 
     private TrainingRun() {}
 
-    /** Takes an empty directory, which the caller deletes. */
+    /** Takes an empty directory, which the caller deletes, and the seconds of {@link TrainingLoad}. */
     public static void main(String[] arguments) throws InterruptedException {
-        Thread training = new Thread(() -> train(Path.of(arguments[0])), "lockstep-training");
+        Duration load = Duration.ofSeconds(Long.parseLong(arguments[1]));
+        Thread training = new Thread(() -> train(Path.of(arguments[0]), load), "lockstep-training");
         training.start();
         training.join(TimeUnit.SECONDS.toMillis(LIMIT_SECONDS));
         Runtime.getRuntime().halt(ExitCode.UNEXPECTED_ERROR.value());
     }
 
-    private static void train(Path directory) {
+    private static void train(Path directory, Duration load) {
         try {
             int clientPort;
             int adminPort;
@@ -51,9 +54,21 @@ public final class TrainingRun {
             }
             ManagementFactory.getPlatformMBeanServer();
             WarmUp.run(false);
+            if (!load.isZero()) {
+                collectProfiles(directory, load);
+            }
             System.exit(ExitCode.OK.value());
         } catch (IOException | InterruptedException e) {
             System.err.println("The training run failed: " + e);
+        }
+    }
+
+    /** A stalled machine can break the load's connections. What has been recorded until then is still useful. */
+    private static void collectProfiles(Path directory, Duration load) {
+        try {
+            TrainingLoad.run(directory, load);
+        } catch (IOException | ConfigException | StartException e) {
+            System.err.println("The training load ended early: " + e);
         }
     }
 

@@ -32,6 +32,10 @@ public record StartScript(Path file, String classPath) {
     private static final Pattern APACHE_JAR = Pattern.compile(
             ".*/(zookeeper(-jute)?-\\d|netty-|slf4j-|logback-|metrics-core-|snappy-|commons-io-)[^/]*\\.jar");
 
+    /** The JVM rejects an AOT cache unless the options for modules are those of its training run. */
+    private static final Pattern SCRIPT_FLAG = Pattern.compile("-XX:(?!.*(OutOfMemory|HeapDump)).*|--[a-z-]+=.*");
+
+    private static final String JAVA_HOME = "JAVA_HOME=" + System.getProperty("java.home");
     private static final Map<String, List<String>> FLAGS = new HashMap<>();
 
     /** @param directory receives the script for Apache ZooKeeper */
@@ -48,29 +52,37 @@ public record StartScript(Path file, String classPath) {
         if (side == Side.APACHE || script.isEmpty()) {
             return jvm;
         }
-        List<String> flags = new ArrayList<>(flags(script.get().toString(), isEnsemble, directory));
+        List<String> flags = new ArrayList<>(flags(script.get().toString(), jvm.flags(), isEnsemble, directory));
         flags.add("-Dlockstep.log.direct=false");
         flags.addAll(jvm.flags());
         return new Jvm(jvm.heapMegabytes(), flags, serverJar(jvm), jvm.tls(), jvm.settings());
     }
 
     /** Runs each script only once, so that it does not add to the measured time of a restart. */
-    private static synchronized List<String> flags(String script, boolean isEnsemble, Path directory)
-            throws IOException {
-        String key = script + isEnsemble;
+    private static synchronized List<String> flags(
+            String script, List<String> given, boolean isEnsemble, Path directory) throws IOException {
+        String key = script + given + isEnsemble;
         List<String> flags = FLAGS.get(key);
         if (flags == null) {
             List<String> lines = List.of("dataDir=" + directory, isEnsemble ? "server.1=" : "");
             Path config = Files.write(directory.resolve("flags.cfg"), lines);
-            Command.runSlow("bash", script, "prepare");
-            String command = Command.output("bash", script, "print-cmd", config.toString());
+            prepare(script);
+            // The script leaves its archive out if the given flags conflict with it.
+            String jvmFlags = "SERVER_JVMFLAGS=" + String.join(" ", given);
+            String command = Command.output("env", JAVA_HOME, jvmFlags, "bash", script, "print-cmd", config.toString());
             flags = Stream.of(command.split("(?<!\\\\)\\s"))
-                    .filter(word -> word.startsWith("-XX:") && !word.matches(".*(OutOfMemory|HeapDump).*"))
+                    .filter(SCRIPT_FLAG.asMatchPredicate())
                     .map(word -> word.replace("\\", ""))
+                    .filter(word -> !given.contains(word))
                     .toList();
             FLAGS.put(key, flags);
         }
         return flags;
+    }
+
+    /** The build may have prepared the server for another JDK. */
+    private static void prepare(String script) throws IOException {
+        Command.runSlow("env", JAVA_HOME, "bash", script, "prepare");
     }
 
     private static String serverJar(Jvm jvm) {
@@ -93,6 +105,7 @@ public record StartScript(Path file, String classPath) {
         Path script = lockstepScript(jvm)
                 .orElseThrow(() -> new IOException("this benchmark needs bin/zkServer.sh. Run it with bin/zkBench.sh,"
                         + " and give --before a whole installation or source tree"));
+        prepare(script.toString());
         return new StartScript(script, "");
     }
 
