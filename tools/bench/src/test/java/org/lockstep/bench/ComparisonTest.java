@@ -72,6 +72,8 @@ class ComparisonTest {
                 "start until all three serve (s)",
                 "200 requests a second: p50 of reads (ms)",
                 "200 requests a second: p50 of writes (ms)",
+                "200 requests a second: wake-ups of all servers (per write)",
+                "200 requests a second: TCP segments between servers (per write)",
                 "idle: CPU (millicores)",
                 "idle: wake-ups (per second)",
                 "10 idle sessions: private memory (MiB)")) {

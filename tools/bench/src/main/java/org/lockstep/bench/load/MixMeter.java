@@ -23,6 +23,10 @@ public final class MixMeter extends Meter {
         (replyBytes > SET_REPLY_BYTES ? gets : sets).recordValue(latencyNanos);
     }
 
+    public long sets() {
+        return sets.getTotalCount();
+    }
+
     public double medianGetMillis() {
         return gets.getValueAtPercentile(50) / 1e6;
     }

@@ -55,6 +55,11 @@ public final class CpuUsage {
         return perSecond(now, increase(now, "", Counters::switches));
     }
 
+    /** The total context switches of all threads of all processes. */
+    public long wakeUps() throws IOException {
+        return increase(sample(), "", Counters::switches);
+    }
+
     private double perSecond(Sample now, long amount) {
         return amount * 1e9 / (now.nanoTime() - start.nanoTime()) / pids.size();
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.bench.load.Bench;
 import org.lockstep.bench.load.BenchOptions;
 import org.lockstep.bench.load.MixMeter;
@@ -12,6 +13,7 @@ import org.lockstep.bench.load.Op;
 import org.lockstep.bench.load.Workload;
 import org.lockstep.bench.machine.Cgroups;
 import org.lockstep.bench.machine.CpuUsage;
+import org.lockstep.bench.machine.PeerSegments;
 import org.lockstep.bench.machine.ProcessFigures;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.ScriptedEnsemble;
@@ -35,6 +37,7 @@ public final class SmallInstallation {
     private static final int DEPTH = 1000;
     private static final double LIMIT_CORES = 0.25;
     private static final String MILLICORES = "millicores";
+    private static final String PER_WRITE = "per write";
 
     private final Contender contender;
     private final IntFunction<List<String>> commandPrefix;
@@ -91,12 +94,27 @@ public final class SmallInstallation {
         }
         BenchOptions load = load(ensemble).withTimes(seconds, 0);
         MixMeter meter = new MixMeter(load);
+        PeerSegments segments = countSegments(ensemble);
         CpuUsage usage = new CpuUsage(ensemble.pids());
         Bench.runPrepared(load, meter);
         String label = RATE + " requests a second: ";
         contender.add(label + "CPU", MILLICORES, usage.millicores());
         contender.add(label + "p50 of reads", "ms", meter.medianGetMillis());
         contender.add(label + "p50 of writes", "ms", meter.medianSetMillis());
+        double writes = Math.max(1, meter.sets());
+        contender.add(label + "wake-ups of all servers", PER_WRITE, usage.wakeUps() / writes);
+        if (segments != null) {
+            contender.add(label + "TCP segments between servers", PER_WRITE, segments.sent() / writes);
+        }
+    }
+
+    private @Nullable PeerSegments countSegments(ScriptedEnsemble ensemble) {
+        try {
+            return new PeerSegments(ensemble.pids());
+        } catch (IOException e) {
+            contender.log("TCP segments are not counted, which needs ss from iproute2: %s", e.getMessage());
+            return null;
+        }
     }
 
     private void idleSessions(ScriptedEnsemble ensemble) throws IOException {
