@@ -13,6 +13,8 @@ final class ClientActivity {
 
     private Object lastHeard;
     private int soleBursts;
+    /** Bursts since the last quiet period, up to {@link #SOLE_BURSTS_MIN}. */
+    private int steadyBursts;
     private long lastNanos;
 
     /** {@code nowNanos}: when the front end started. */
@@ -23,6 +25,7 @@ final class ClientActivity {
     /** Requests have come from {@code connection}. */
     void heard(Object connection, long nowNanos) {
         soleBursts = connection == lastHeard ? soleBursts + 1 : 0;
+        steadyBursts = nowNanos - lastNanos > QUIET_NANOS ? 0 : Math.min(SOLE_BURSTS_MIN, steadyBursts + 1);
         lastHeard = connection;
         lastNanos = nowNanos;
     }
@@ -35,9 +38,9 @@ final class ClientActivity {
         }
     }
 
-    /** Whether requests came of late, all of them from one client. */
+    /** Whether requests came of late, all of them from one client that does not pause between them. */
     boolean isSole(long nowNanos) {
-        return soleBursts >= SOLE_BURSTS_MIN && nowNanos - lastNanos <= QUIET_NANOS;
+        return Math.min(soleBursts, steadyBursts) >= SOLE_BURSTS_MIN && nowNanos - lastNanos <= QUIET_NANOS;
     }
 
     /** Whether none came of late, or all from one client. */

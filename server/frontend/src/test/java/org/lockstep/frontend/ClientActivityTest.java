@@ -27,6 +27,15 @@ class ClientActivityTest {
     }
 
     @Test
+    void aClientThatPausesIsNotWaitedFor() {
+        for (int i = 1; i <= 2 * ClientActivity.SOLE_BURSTS_MIN; i++) {
+            long now = i * (ClientActivity.QUIET_NANOS + 1);
+            attention.heard(one, now);
+            assertFalse(attention.isSole(now));
+        }
+    }
+
+    @Test
     void aSecondClientEndsIt() {
         bursts(one, ClientActivity.SOLE_BURSTS_MIN + 1);
         bursts(other, 1);

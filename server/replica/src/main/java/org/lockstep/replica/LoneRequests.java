@@ -11,7 +11,7 @@ import org.lockstep.state.BatchReader;
  * for each reply, and so for this server. On the event loop only.
  */
 final class LoneRequests {
-    /** After so many of them in a row. */
+    /** After so many of them in a row, without a pause. */
     static final int SLOTS_MIN = 32;
     static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -27,7 +27,7 @@ final class LoneRequests {
             count = 0;
             return;
         }
-        count = from == sender ? count + 1 : 1;
+        count = from == sender && nowNanos - lastNanos <= QUIET_NANOS ? count + 1 : 1;
         sender = from;
         lastNanos = nowNanos;
     }

@@ -41,6 +41,13 @@ class LoneRequestsTest {
     }
 
     @Test
+    void aPauseEndsTheRun() {
+        come(LoneRequests.SLOTS_MIN, slot(OTHER, 1));
+        lone.noteArrived(List.of(slot(OTHER, 1)), OWN, LoneRequests.QUIET_NANOS + 1);
+        assertFalse(lone.areComing(LoneRequests.QUIET_NANOS + 1));
+    }
+
+    @Test
     void itLastsAMomentBeyondTheLast() {
         come(LoneRequests.SLOTS_MIN, slot(OTHER, 1));
         assertTrue(lone.areComing(LoneRequests.QUIET_NANOS));
