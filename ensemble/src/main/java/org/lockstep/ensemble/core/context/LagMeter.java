@@ -169,12 +169,23 @@ public final class LagMeter {
             return;
         }
         if (tickedAt - server.pingedAt >= (isMember && quiet < QUIET_NANOS ? ROUTINE_PING_NANOS : URGENT_PING_NANOS)) {
-            server.pingedAt = tickedAt;
-            context.out.send(serverId, new Message.Ping(context.now, false));
+            ping(serverId);
         }
         if (isMember) {
             server.addDelay(server.silence - USUAL_SILENCE_NANOS);
         }
+    }
+
+    /** Another request is going to this server. A ping that is due soon goes now, and shares its packets both ways. */
+    void pingAlong(int serverId, ViewRecord view) {
+        if (isEnabledIn(view) && context.awake.now() - server(serverId).pingedAt >= ROUTINE_PING_NANOS / 3) {
+            ping(serverId);
+        }
+    }
+
+    private void ping(int serverId) {
+        server(serverId).pingedAt = context.awake.now();
+        context.out.send(serverId, new Message.Ping(context.now, false));
     }
 
     private Server server(int serverId) {

@@ -222,6 +222,7 @@ public final class Leases {
         Message request = new Message.Lease(lastAsked, 0, 0, remainingNanos());
         for (Other other : others) {
             context.out.send(other.serverId, request);
+            context.lagMeter.pingAlong(other.serverId, decided);
         }
     }
 
