@@ -316,10 +316,10 @@ public sealed interface Effect {
     }
 
     /**
-     * Some members are owed the own row, and nobody's request hangs on it: pass {@link Input.PayRows} a millisecond from
-     * now. It may have gone along with something else by then.
+     * Some members are owed the own row: pass {@link Input.PayRows} after this delay.
+     * It may have gone along with something else by then.
      */
-    record OweRows() implements Network {
+    record OweRows(long delayNanos) implements Network {
         @Override
         public void runOn(Network.Executor executor) {
             executor.oweRows(this);

@@ -15,6 +15,7 @@ final class Network {
     private final long delayNanos;
     private final boolean overtakes;
     private final boolean[][] connected;
+    private long rows;
 
     /** One direction of a pair. */
     private static final class Link {
@@ -45,7 +46,13 @@ final class Network {
         return 1000 + simulation.random().nextLong(delayNanos) + (simulation.random().nextInt(50) == 0 ? 10 * delayNanos : 0);
     }
 
+    /** How many rows have been sent. */
+    long rows() {
+        return rows;
+    }
+
     void send(int from, int to, Message message) {
+        rows += message instanceof Message.RowUpdate ? 1 : 0;
         if (from == to) {
             deliverAt(from, to, simulation.now() + 1000, message, links[from][to].epoch);
             return;

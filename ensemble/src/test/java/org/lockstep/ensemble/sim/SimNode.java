@@ -29,7 +29,6 @@ final class SimNode {
     private static final int BATCH_MAX = 4;
     /** An observer's batch takes longer on its way. */
     private static final int OBSERVER_BATCH_MAX = 16;
-    private static final long OWED_NANOS = SimConfig.MILLI;
 
     private final Simulation simulation;
     private final SimConfig config;
@@ -513,8 +512,8 @@ final class SimNode {
             queue.sendAfter(send);
         } else if (effect instanceof Effect.Deliver deliver) {
             deliver(deliver);
-        } else if (effect instanceof Effect.OweRows) {
-            oweRows(process);
+        } else if (effect instanceof Effect.OweRows owed) {
+            oweRows(process, owed.delayNanos());
         } else if (effect instanceof Effect.BeginView begin) {
             beginView(begin);
         } else if (effect instanceof Effect.FlushedEverywhere flushed) {
@@ -562,8 +561,8 @@ final class SimNode {
         simulation.maybeCrash(this, effect);
     }
 
-    private void oweRows(long ofProcess) {
-        simulation.after(OWED_NANOS, () -> {
+    private void oweRows(long ofProcess, long delayNanos) {
+        simulation.after(delayNanos, () -> {
             if (ofProcess == process && core != null) {
                 whenAwake(() -> {
                     core.handle(new Input.PayRows());

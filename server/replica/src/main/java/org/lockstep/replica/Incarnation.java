@@ -40,7 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Incarnation implements TransportListener, Effect.Families {
     private static final Logger LOG = LoggerFactory.getLogger(Incarnation.class);
-    private static final long OWED_NANOS = 1_000_000;
     /** After so long others get their turn: peers above all, who would take this server for dead. */
     private static final long APPLY_NANOS_MAX = 10_000_000;
     /** With so much stable and not applied no more is taken into the log, so that the others slow down. */
@@ -96,7 +95,7 @@ final class Incarnation implements TransportListener, Effect.Families {
         this.followed = followed;
         this.nextTick = new Alarm(loop, this::tick);
         this.owedRows = new Alarm(loop, this::payRows);
-        this.network = new NetworkEffects(core, freshReads, () -> owedRows.set(loop.nanoTime() + OWED_NANOS));
+        this.network = new NetworkEffects(core, freshReads, delayNanos -> owedRows.set(loop.nanoTime() + delayNanos));
         this.clocks = new ClockExchange(clock, skewLog, core.self().serverId(), () -> core.status().countedVoterIds(),
                 network::sendClockMessage);
         this.fatal = fatal;
@@ -283,6 +282,11 @@ final class Incarnation implements TransportListener, Effect.Families {
     @Override
     public BulkReceiver onBulk(MemberId from, byte[] head, BulkReceiver.Stream stream) {
         return over || network.transfers() == null ? null : network.transfers().onBulk(from, head, stream);
+    }
+
+    /** Brings the core's clock up to date. */
+    void advance() {
+        core.advance(loop.nanoTime());
     }
 
     /** The log has these slots; under {@code durable} they may have to be flushed yet. */

@@ -19,6 +19,9 @@ import org.lockstep.replica.view.CurrentView;
 /** Hands the core's log effects to the log, and reports each completion to the core. On the main event loop. */
 @NullMarked
 final class LogEffects implements LogSide.Listener {
+    /** Up to this size, slots are appended before they are sent, so that they share a packet with the row. */
+    private static final int QUICK_APPEND_BYTES = 32 << 10;
+
     private final CurrentIncarnation current;
     private final SlotArrivals arrivals;
     private final LogSide log;
@@ -71,7 +74,9 @@ final class LogEffects implements LogSide.Listener {
     /** Slots go first, because nothing else that is asked in the same turn may come before them. */
     void handOver() {
         if (!slots.isEmpty()) {
-            current.get().flushPeers(); // the slots travel while the own log takes them
+            if (payloadBytes() > QUICK_APPEND_BYTES) {
+                current.get().flushPeers(); // the slots travel while the own log takes them
+            }
             boolean done = append();
             for (int i = 0; done && i < slots.size(); i++) {
                 ((Effect.Log) slots.get(i)).runOn(completions);
@@ -87,6 +92,14 @@ final class LogEffects implements LogSide.Listener {
             log.add(others);
             others.clear();
         }
+    }
+
+    private long payloadBytes() {
+        long bytes = 0;
+        for (int i = 0; i < slots.size(); i++) {
+            bytes += ((Effect.Secure) slots.get(i)).slot().payload().length;
+        }
+        return bytes;
     }
 
     /** Returns whether the log is already done with the slots. Otherwise {@link #onLogDone} follows. */
@@ -105,6 +118,7 @@ final class LogEffects implements LogSide.Listener {
     @Override
     public void onLogDone(List<Effect> effects) {
         if (!current.get().isOver()) {
+            current.get().advance(); // the core times its fsyncs
             for (int i = 0; i < effects.size(); i++) {
                 ((Effect.Log) effects.get(i)).runOn(completions);
             }

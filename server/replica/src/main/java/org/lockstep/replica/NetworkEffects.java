@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayDeque;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Effect;
@@ -19,7 +20,7 @@ import org.lockstep.replica.view.FreshReads;
 final class NetworkEffects implements Effect.Network.Executor {
     private final EnsembleMember core;
     private final FreshReads freshReads;
-    private final Runnable payRowsLater;
+    private final LongConsumer payRowsLater;
     /** Messages that wait for a record to be stored. */
     private final ArrayDeque<Effect.Send> gated = new ArrayDeque<>();
     /** Null for a standalone server. */
@@ -29,7 +30,7 @@ final class NetworkEffects implements Effect.Network.Executor {
     private long storedUpTo;
     private boolean unflushed;
 
-    NetworkEffects(EnsembleMember core, FreshReads freshReads, Runnable payRowsLater) {
+    NetworkEffects(EnsembleMember core, FreshReads freshReads, LongConsumer payRowsLater) {
         this.core = core;
         this.freshReads = freshReads;
         this.payRowsLater = payRowsLater;
@@ -111,7 +112,7 @@ final class NetworkEffects implements Effect.Network.Executor {
 
     @Override
     public void oweRows(Effect.OweRows effect) {
-        payRowsLater.run();
+        payRowsLater.accept(effect.delayNanos());
     }
 
     @Override

@@ -48,6 +48,8 @@ public final class ActiveView {
     private int timedRank = -1;
     private long timedIndex;
     private long fsyncRequestedAt;
+    /** When another member first reported its fsync of that slot; {@link Long#MAX_VALUE} until then. */
+    private long fsyncedElsewhereAt;
     private int appliedUnsaidSlots;
     private long appliedUnsaidBytes;
 
@@ -156,7 +158,7 @@ public final class ActiveView {
         }
         if (needed > claim) {
             claim = needed;
-            if (!awaitsLog()) {
+            if (!awaitsLog() && !row.isHolding()) {
                 row.hasNews();
             }
         }
@@ -180,9 +182,8 @@ public final class ActiveView {
     }
 
     private boolean awaitsLog() {
-        long[] reported = !policy.isLazy() && row.joinsNews() ? flushedHere : securedHere;
         for (int k = 0; k < ranks; k++) {
-            if (reported[k] < sequencer.received(k)) {
+            if (securedHere[k] < sequencer.received(k)) {
                 return true;
             }
         }
@@ -217,6 +218,12 @@ public final class ActiveView {
     }
 
     public void onRow(int rank, Row told) {
+        if (told.secured()[me] > table.secured(rank, me)) {
+            row.acknowledged(rank, told.flushed()[me] >= told.secured()[me]);
+        }
+        if (timedRank >= 0 && told.flushed()[timedRank] >= timedIndex) {
+            fsyncedElsewhereAt = Math.min(fsyncedElsewhereAt, context.awake.now());
+        }
         table.update(rank, told);
         takeClaim(rank);
         progress();
@@ -238,12 +245,17 @@ public final class ActiveView {
         if (timedRank < 0 && !policy.isLazy()) {
             timedRank = rank;
             timedIndex = index;
+            fsyncedElsewhereAt = Long.MAX_VALUE;
             fsyncRequestedAt = context.awake.now();
         }
         if (!wedged) {
             table.raiseSecured(me, rank, index);
             if (policy.isLazy()) {
                 table.raiseFlushed(me, rank, index);
+            }
+            if (rank == me) {
+                row.appendedOwn();
+            } else if (policy.isLazy()) {
                 row.hasNews();
             } else {
                 row.hasFirstNews();
@@ -257,11 +269,17 @@ public final class ActiveView {
         flushedHere[rank] = Math.max(flushedHere[rank], index);
         if (rank == timedRank && index >= timedIndex) {
             timedRank = -1;
-            context.diskPace.finished(context.awake.now() - fsyncRequestedAt);
+            long waitedNanos = context.awake.now() - fsyncRequestedAt;
+            context.diskPace.finished(waitedNanos);
+            row.fsyncTook(waitedNanos, Math.max(0, context.awake.now() - fsyncedElsewhereAt));
         }
         // What was secured after the report is nowhere in the table.
         table.raiseFlushed(me, rank, Math.min(flushedHere[rank], table.secured(me, rank)));
-        row.hasNews();
+        if (rank == me && !table.needsEveryFsync()) {
+            row.fsyncedOwn();
+        } else {
+            row.hasNews();
+        }
         progress();
     }
 
@@ -445,7 +463,7 @@ public final class ActiveView {
     public void publish() {
         sendRow(row.take(underWay(), awaitsLog()));
         if (row.takeAsk()) {
-            context.out.add(new Effect.OweRows());
+            context.out.add(new Effect.OweRows(row.delayNanos()));
         }
     }
 

@@ -104,6 +104,10 @@ public final class SharedTable {
         return count == flushesNeeded;
     }
 
+    boolean needsEveryFsync() {
+        return flushesNeeded == ranks;
+    }
+
     long appliedByAll() {
         return least(applied);
     }

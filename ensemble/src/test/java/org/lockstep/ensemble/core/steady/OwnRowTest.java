@@ -91,7 +91,8 @@ class OwnRowTest {
         row.hasNews();
         assertEquals(ONE, row.take(ONE, false));
         assertEquals(TWO, row.takeOwed());
-        assertTrue(row.joinsNews());
+        row.hasFirstNews();
+        assertEquals(NOBODY, row.take(ONE, false), "the next one is held too");
     }
 
     @Test
@@ -99,11 +100,13 @@ class OwnRowTest {
         row.hasFirstNews();
         assertEquals(NOBODY, row.take(ONE, true));
         assertEquals(ONE | TWO, row.takeOwed(), "the second news does not come");
-        for (int i = 0; i < OwnRow.AT_ONCE; i++) {
-            assertFalse(row.joinsNews());
+        for (int i = 0; i < 100; i++) {
             row.hasFirstNews();
             assertEquals(ONE, row.take(ONE, true));
+            row.fsyncTook(OwnRow.HOLD_NANOS, 0);
         }
-        assertTrue(row.joinsNews(), "it is tried again");
+        row.fsyncTook(OwnRow.HOLD_NANOS / 4, 0);
+        row.hasFirstNews();
+        assertEquals(NOBODY, row.take(ONE, false), "the disk has recovered");
     }
 }
