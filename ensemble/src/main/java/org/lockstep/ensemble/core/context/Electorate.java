@@ -171,11 +171,11 @@ public final class Electorate {
     }
 
     /**
-     * Whether this server is believed when it reports a newer view. An observer is not, or one that was overlooked in a restore would
-     * make the voters wait for data that none of them has.
+     * Whether this process is believed when it reports a newer view. An observer is not, nor an empty server that may have heard it.
+     * Otherwise an observer that was overlooked in a restore would make the voters wait for data that none of them has.
      */
-    public boolean mayReportViews(int serverId) {
-        return decided == null || isToVote(serverId);
+    public boolean mayReportViews(MemberId process) {
+        return decided == null || counts(process);
     }
 
     /** The newest decided view that is known, or null. */

@@ -315,7 +315,7 @@ public final class Peers {
     public long newestDecided() {
         long newest = 0;
         for (Peer peer : peers) {
-            if (peer.status != null && isFresh(peer.statusAt) && electorate.mayReportViews(peer.serverId)) {
+            if (peer.status != null && isFresh(peer.statusAt) && electorate.mayReportViews(peer.member)) {
                 newest = Math.max(newest, peer.status.decidedViewId());
             }
         }

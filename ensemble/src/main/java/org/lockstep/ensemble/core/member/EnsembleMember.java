@@ -374,9 +374,7 @@ public final class EnsembleMember {
         } else if (message instanceof Message.JoinRequest request) {
             context.peers.asksToJoin(from.serverId(), request);
         } else if (message instanceof Message.Decided decided) {
-            if (context.electorate.mayReportViews(from.serverId()) || decided.view().countedVoterIds().contains(from.serverId())) {
-                lifecycle.hearOf(decided.view());
-            }
+            lifecycle.hearOf(from, decided.view());
         } else if (message instanceof Message.Obstacle obstacle) {
             context.obstacles.receive(obstacle);
         } else if (message instanceof Message.TransferRequest request) {
@@ -391,7 +389,7 @@ public final class EnsembleMember {
     private void onElection(MemberId from, Message message) {
         if (message instanceof Message.Prepare prepare) {
             if (prepare.previous() != null) {
-                lifecycle.hearOf(prepare.previous());
+                lifecycle.hearOf(from, prepare.previous());
             }
             if (isCurrent(from, prepare.viewId())) {
                 election.onPrepare(from, prepare, lifecycle.active());

@@ -312,8 +312,9 @@ final class Lifecycle {
     }
 
     /** A peer names this view. An empty server talks to every ensemble, so it can pass on a view of another one. */
-    void hearOf(ViewRecord view) {
-        if (decided == null || !context.histories.isBound() || view.ensembleId().equals(decided.ensembleId())) {
+    void hearOf(MemberId from, ViewRecord view) {
+        boolean isOwnEnsemble = decided == null || !context.histories.isBound() || view.ensembleId().equals(decided.ensembleId());
+        if (isOwnEnsemble && (context.electorate.mayReportViews(from) || view.mayVote(from))) {
             learnDecided(view);
         }
     }
