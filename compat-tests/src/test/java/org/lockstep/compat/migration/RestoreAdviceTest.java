@@ -146,7 +146,7 @@ class RestoreAdviceTest {
     @Test
     void twoHistoriesWithoutAMajorityCanBeRecovered() throws Exception {
         meetWithoutMajority();
-        assertAdvises(3, RECOVER + "here");
+        assertAdvises(3, RECOVER + "on the one whose data you want");
 
         ensemble.recoverFrom(3);
         ensemble.assertAllHave("old", "lost");
