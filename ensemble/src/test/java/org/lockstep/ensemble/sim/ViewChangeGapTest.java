@@ -96,6 +96,9 @@ class ViewChangeGapTest {
     @ValueSource(ints = {1, 3})
     void onSlowDisksAKillAddsFiveFsyncsToTheOneInFlightAndAReturnSeven(int victim) {
         start(3, 0, 100 * MILLI);
+        // If two servers have writes waiting, each fsyncs its own first, and the first commit takes a further fsync.
+        outage.simulation.clients().spread(List.of(2));
+        runWithReads(SECOND);
         kill(victim);
         assertGapsWithin(620, 2, 3 * SECOND);
         outage.node(victim).start();

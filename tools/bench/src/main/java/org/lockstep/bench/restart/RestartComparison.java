@@ -52,7 +52,6 @@ public final class RestartComparison {
             ScriptedEnsemble servers = new ScriptedEnsemble(
                     contender, contender.jvm(), contender.options().servers(), "keep-clients", server -> List.of());
             try (servers) {
-                servers.prepare();
                 servers.start();
                 measure(contender, servers.addresses(), round -> servers.restartKeepingClients());
             }

@@ -85,16 +85,10 @@ public final class ScriptedEnsemble implements Closeable {
         addresses.add(new InetSocketAddress(ServerProcess.HOST, port));
     }
 
-    /** Runs Lockstep's {@code zkServer.sh prepare}. */
-    public void prepare() throws IOException {
-        launch(1, index -> List.of(), "prepare");
-        awaitScripts("prepare");
-    }
-
     /** Starts all servers at once. Returns the seconds until each has opened a session and answered a read. */
     public double start() throws IOException {
         long startNanos = System.nanoTime();
-        launch(homes.size(), commandPrefix, "start");
+        launch(commandPrefix, "start");
         List<Background<Long>> probes = addresses.stream()
                 .map(server -> new Background<>("start-probe", () -> awaitRead(server, startNanos)))
                 .toList();
@@ -131,7 +125,7 @@ public final class ScriptedEnsemble implements Closeable {
 
     /** Restarts Lockstep's servers, which take turns and hand their clients over. */
     public void restartKeepingClients() throws IOException {
-        launch(homes.size(), commandPrefix, "restart", "--when-safe", "--keep-clients");
+        launch(commandPrefix, "restart", "--when-safe", "--keep-clients");
         awaitScripts("restart");
         for (Path home : homes) {
             List<String> lines = Files.readAllLines(home.resolve("script.log"));
@@ -139,10 +133,10 @@ public final class ScriptedEnsemble implements Closeable {
         }
     }
 
-    /** Runs the script for the first servers at the same time. */
-    private void launch(int servers, IntFunction<List<String>> prefix, String... arguments) throws IOException {
+    /** Runs the script for all servers at the same time. */
+    private void launch(IntFunction<List<String>> prefix, String... arguments) throws IOException {
         List<Process> launched = new ArrayList<>();
-        for (int index = 0; index < servers; index++) {
+        for (int index = 0; index < homes.size(); index++) {
             Path home = homes.get(index);
             List<String> command = new ArrayList<>(prefix.apply(index));
             command.addAll(List.of("bash", script.file().toString()));
@@ -179,7 +173,7 @@ public final class ScriptedEnsemble implements Closeable {
 
     private synchronized void stop() throws IOException {
         scripts.forEach(Process::destroy);
-        launch(homes.size(), index -> List.of(), "stop");
+        launch(index -> List.of(), "stop");
         awaitScripts("stop");
     }
 

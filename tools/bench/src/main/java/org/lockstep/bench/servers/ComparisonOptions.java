@@ -38,7 +38,7 @@ public record ComparisonOptions(
 
     /**
      * A standalone server starts from its own jar if zkBench.sh names it, because the benchmark's longer class path would slow
-     * its start. The harness gives an ensemble its compiler flags only on that class path.
+     * its start. The harness gives an ensemble its JVM flags only on that class path.
      */
     private String jars(Side side) {
         if (side == Side.BEFORE) {

@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.lockstep.compat.servers.EnsembleProcesses;
-import org.lockstep.compat.servers.FastStart;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -44,23 +43,6 @@ public enum Side {
             case BARRIERS -> Map.of("fsyncPolicy", policy, "barrierPaths", BARRIER_PATH);
             case LOCKSTEP, BEFORE -> Map.of("fsyncPolicy", policy);
         };
-    }
-
-    /**
-     * Has this side start as fast as its own start script makes it start: Lockstep with an archive of the server's classes, made by
-     * a trial start. {@code directory} is for what that takes.
-     */
-    public Jvm startingFast(Path directory, Jvm jvm) throws IOException {
-        if (kind == EnsembleProcesses.Kind.APACHE || FastStart.isEnabled()) {
-            return jvm;
-        }
-        Path archive = directory.resolve(name().toLowerCase(Locale.ROOT) + ".jsa");
-        if (!Files.exists(archive)) {
-            try (ServerProcess trial = stopped(directory, "durable", jvm.with("-XX:ArchiveClassesAtExit=" + archive))) {
-                trial.start().stop();
-            }
-        }
-        return jvm.with("-XX:SharedArchiveFile=" + archive, "-Xshare:auto");
     }
 
     /** A server with an empty data directory below {@code parent} that is yet to be started. */

@@ -19,6 +19,7 @@ import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.runner.Service;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Jvm;
+import org.lockstep.bench.servers.StartScript;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -82,9 +83,8 @@ public final class AtRest {
         Jvm jvm = contender.jvm();
         if (wantRestart) {
             measureStarts(contender, jvm, firstStart);
-            jvm = contender.side().startingFast(runner.directory(), jvm);
             if (wantArchivedStart) {
-                measureStarts(contender, jvm, start);
+                measureStarts(contender, StartScript.asStarted(contender.side(), jvm, false, runner.directory()), start);
             }
         }
         try (Service service = contender.start(jvm)) {

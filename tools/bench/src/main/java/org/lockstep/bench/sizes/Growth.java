@@ -73,9 +73,7 @@ public final class Growth {
     }
 
     private void grow(Contender contender) throws IOException {
-        Jvm jvm = contender
-                .side()
-                .startingFast(runner.directory(), contender.jvm().withHeap(HEAP_MEGABYTES));
+        Jvm jvm = contender.jvm().withHeap(HEAP_MEGABYTES);
         try (Service service = contender.start(jvm)) {
             KeySpace space = new KeySpace(service.address(0), BenchOptions.VALUE_BYTES);
             for (int size : SIZES) {
