@@ -86,6 +86,7 @@ public final class Electorate {
      * while later.
      */
     public void decided(ViewRecord view, long nowNanos) {
+        boolean wasInVain = decided == null || view == null || view.members().equals(decided.members());
         decided = view;
         proposed = proposed == null || view != null && view.viewId() >= proposed.viewId() ? null : proposed;
         findVoters();
@@ -94,7 +95,7 @@ public final class Electorate {
         }
         if (isPending()) {
             notBefore = nowNanos + retryDelay.nanos();
-            retryDelay = retryDelay.doubled();
+            retryDelay = wasInVain ? retryDelay.doubled() : retryDelay; // restarts of other servers must not postpone the change
         }
     }
 
