@@ -2,6 +2,7 @@ package org.lockstep.replica;
 
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.MemberStatus;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Standing;
@@ -91,6 +92,11 @@ public final class ReplicaStatus {
     /** The newest view that is known to be decided, whether or not this server is in it. */
     public @Nullable ViewRecord decided() {
         return current.core().status().decided();
+    }
+
+    /** Where the core stands, which can be ahead of what is applied. */
+    public MemberStatus member() {
+        return current.core().status();
     }
 
     /** The log position of the state. */

@@ -166,7 +166,7 @@ public final class StatusReport {
         }
         return complete && uncheckedVoters() == 0
                 ? "writes have stopped."
-                : "no voter that was found accepts writes. Do not restart a running server.";
+                : "no voter that was found accepts writes. Do not restart a running server, unless its advice says so.";
     }
 
     private Map<Integer, String> standbys() {
