@@ -67,7 +67,7 @@ final class CompareCommand implements BenchCommand {
 
     private static final Defaults STANDALONE = new Defaults(3, 5, 10, 690_000);
     private static final Defaults ENSEMBLE = new Defaults(3, 5, 10, 500_000);
-    private static final Defaults REPORT = new Defaults(3, 2, 15, 500_000);
+    private static final Defaults REPORT = new Defaults(3, 5, 15, 500_000);
     private static final Defaults QUICK = new Defaults(1, 2, 3, 50_000);
 
     private record Defaults(int rounds, double seconds, double warmup, int znodes) {}
@@ -79,7 +79,7 @@ final class CompareCommand implements BenchCommand {
             names = "--report",
             paramLabel = "DIR",
             description = "Measure the tables of DIR/performance.md, rewrite them, and copy their headline results to"
-                    + " DIR/../README.md. Takes about 40 minutes.")
+                    + " DIR/../README.md. Takes an estimated 50 minutes.")
     private @Nullable Path report;
 
     @Option(names = "--servers", paramLabel = "N", description = "Servers per side: 1, or 3 to 9 (default: 1).")
@@ -103,10 +103,7 @@ final class CompareCommand implements BenchCommand {
     @Option(names = "--rounds", paramLabel = "N", description = "Measurements per side and benchmark (default: 3).")
     private @Nullable Integer rounds;
 
-    @Option(
-            names = "--seconds",
-            paramLabel = "S",
-            description = "Length of a measurement (default: 5, with --report 2).")
+    @Option(names = "--seconds", paramLabel = "S", description = "Length of a measurement (default: 5).")
     private @Nullable Double seconds;
 
     @Option(

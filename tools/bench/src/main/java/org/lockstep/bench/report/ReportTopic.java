@@ -77,10 +77,10 @@ public enum ReportTopic implements Choice {
             case MEMORY -> new AtRest(runner, true, true).withoutArchivedStart().run();
             case THREE_SERVERS ->
                 Throughput.runShared(ensembles, Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_CREATE_DURABLE);
-            case FSYNC_POLICIES -> FsyncPolicies.run(runner.with(halved(ensembles.options())));
+            case FSYNC_POLICIES -> FsyncPolicies.run(ensembles);
             case FAULTS, REGIONS, STANDBYS -> {
                 List<String> trials = this == FAULTS ? Trial.ON_HEALTHY_SERVERS : Trial.GROUPS.get(word());
-                Availability.run(runner.with(halved(ensembles.options()).withOnly(Set.copyOf(requireNonNull(trials)))));
+                Availability.run(runner.with(ensembles.options().withOnly(Set.copyOf(requireNonNull(trials)))));
             }
             case SICK_SERVER -> Availability.run(runner.with(forSickServer(options)));
             case SIZES -> Sizes.run(runner.with(options.withOnly(MANY_CLIENTS)));
@@ -123,9 +123,8 @@ public enum ReportTopic implements Choice {
                                 seconds(options.seconds() * Growth.SET_SECONDS_FACTOR),
                                 seconds(warmup));
             case ONE_SERVER, SIZES, IO_THREADS, TLS -> Conditions.rounds(options, warmup);
-            case THREE_SERVERS -> Conditions.rounds(options, warmup * Runner.ENSEMBLE_WARMUP_FACTOR);
-            case FAULTS, REGIONS, STANDBYS, FSYNC_POLICIES ->
-                Conditions.rounds(halved(options), warmup * Runner.ENSEMBLE_WARMUP_FACTOR);
+            case THREE_SERVERS, FAULTS, REGIONS, STANDBYS, FSYNC_POLICIES ->
+                Conditions.rounds(options, warmup * Runner.ENSEMBLE_WARMUP_FACTOR);
             case MEMORY -> "Rounds: " + options.rounds() + ".";
             case SICK_SERVER ->
                 "Turns of %s s. Warm-up: %s s. \"After the start\" covers %s s."
@@ -141,11 +140,6 @@ public enum ReportTopic implements Choice {
         };
         int heap = this == GROWTH ? Growth.HEAP_MEGABYTES : options.heapMegabytes();
         return timing + " " + Conditions.heap(heap);
-    }
-
-    /** For topics with many measurements in each round. */
-    private static ComparisonOptions halved(ComparisonOptions options) {
-        return options.withTiming(options.rounds(), options.seconds() / 2, options.warmupSeconds());
     }
 
     private static ComparisonOptions forSickServer(ComparisonOptions options) {
