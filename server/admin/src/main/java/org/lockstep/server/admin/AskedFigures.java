@@ -33,7 +33,7 @@ final class AskedFigures {
             gauge("packets_sent", "packets", "Replies and watch events sent since `srst`",
                     server -> server.stats().sentCount()),
             gauge("num_alive_connections", "connections", "Open client connections", ServerFacts::connectionCount),
-            gauge("outstanding_requests", "requests", "Unanswered requests", ServerFacts::outstandingRequests),
+            gauge("outstanding_requests", "requests", "Unanswered writes; reads are not counted", ServerFacts::outstandingRequests),
             gauge("znode_count", "znodes", "Znodes; the root counts twice, as in ZooKeeper", ServerFacts::nodeCount),
             gauge("watch_count", "watches", "Watches on this server", ServerFacts::watchCount),
             gauge("ephemerals_count", "znodes", "Ephemeral znodes", ServerFacts::ephemeralCount),
