@@ -18,7 +18,9 @@ public enum WaitReason {
     /** Its data directory is a copy of another server's. */
     CLONED_DISK,
     /** It lacks a majority, and reaches voters whose data is from another history. */
-    OTHER_HISTORY;
+    OTHER_HISTORY,
+    /** Another history serves, but this server's could too, because the two have different voters. */
+    OTHER_HISTORY_SERVES;
 
     String nextStep() {
         return switch (this) {
@@ -31,6 +33,10 @@ public enum WaitReason {
             case OTHER_HISTORY ->
                 "Start any missing voter: the history that has a majority then serves. If none has, stop all servers"
                         + " and run zkServer.sh recover on the one whose data you want (docs/recovery.md).";
+            case OTHER_HISTORY_SERVES ->
+                "Another history is serving. Do not start the missing voters with their data, or two ensembles may"
+                        + " take writes. Stop the servers of the history that you do not want, and move lockstep-3"
+                        + " out of their dataDir and dataLogDir (docs/backup.md).";
             case CLONED_DISK -> "Give it a data directory of its own.";
         };
     }

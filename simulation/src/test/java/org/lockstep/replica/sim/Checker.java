@@ -30,7 +30,7 @@ final class Checker {
     private static final long NOTICE_NANOS = World.SECOND;
 
     private final Simulation simulation;
-    private final Map<Position, Long> digests = new HashMap<>();
+    private final Map<Place, Long> digests = new HashMap<>();
     private final Map<String, Register> registers = new TreeMap<>();
     /** Nodes that their clients have made and not deleted: session and zxid. */
     private final Map<String, Kept> nodes = new TreeMap<>();
@@ -56,6 +56,9 @@ final class Checker {
         int version = -1;
     }
 
+    /** After a restore, an overlooked server can stand at the same position of another history. */
+    private record Place(String history, Position position) {}
+
     Checker(Simulation simulation) {
         this.simulation = simulation;
     }
@@ -76,7 +79,9 @@ final class Checker {
 
     /** A server has applied everything up to {@code at}: all others that come there have the same state. */
     void applied(Machine machine, Position at, StateMachine state) {
-        Long other = digests.putIfAbsent(at, state.digest());
+        ViewRecord decided = machine.replica().status().decided();
+        String history = simulation.hasRestoredDisks() && decided != null ? decided.historyName(at.viewId()) : null;
+        Long other = digests.putIfAbsent(new Place(history, at), state.digest());
         require(other == null || other == state.digest(), "server %d has another state at %s than others had",
                 machine.serverId(), at);
         if (simulation.world().oneIn(50)) {

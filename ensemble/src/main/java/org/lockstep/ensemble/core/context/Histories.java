@@ -137,6 +137,11 @@ public final class Histories {
                 && context.running.now() - peer.claim.heardAt < context.options.failureTimeoutNanos();
     }
 
+    /** Whether this server serves clients in another history. */
+    public boolean servesOther(int serverId) {
+        return conflictsWith(serverId) && context.peers.of(serverId).claim.serves;
+    }
+
     /** Whether that server has shown that it shares this server's history, as far as the view {@code viewId}. */
     public boolean isShared(int serverId, long viewId) {
         Peers.Peer peer = context.peers.of(serverId);
@@ -148,7 +153,6 @@ public final class Histories {
         List<Integer> others = context.electorate.countedIds().stream()
                 .filter(this::conflictsWith)
                 .toList();
-        return others.size() >= context.electorate.majority()
-                && others.stream().anyMatch(serverId -> context.peers.of(serverId).claim.serves);
+        return others.size() >= context.electorate.majority() && others.stream().anyMatch(this::servesOther);
     }
 }

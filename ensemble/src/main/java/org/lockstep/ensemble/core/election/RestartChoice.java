@@ -3,6 +3,7 @@ package org.lockstep.ensemble.core.election;
 import static org.lockstep.ensemble.core.following.ReachableVoters.servers;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.MemberId;
@@ -121,8 +122,17 @@ final class RestartChoice {
     }
 
     private Wait waitForVoters(String problem) {
-        return new Wait(problem + ". Start " + servers(missingIds())
-                + " on the original data or a copy of it. If that is" + " gone, " + RECOVER + newestServer() + MANUAL);
+        List<Integer> replaced = Stream.concat(context.peers.outsiders().stream(), Stream.of(context.self))
+                .filter(process -> !previous.mayVote(process))
+                .map(MemberId::serverId)
+                .sorted()
+                .toList();
+        String otherDisks = replaced.isEmpty()
+                ? ""
+                : ". The disk of " + servers(replaced)
+                        + " has no vote: it is empty, or was replaced between the copies";
+        return new Wait(problem + otherDisks + ". Start " + servers(missingIds())
+                + " on the original data or a copy of it." + " If that is gone, " + RECOVER + newestServer() + MANUAL);
     }
 
     private Wait waitForRecovery(String problem) {

@@ -251,7 +251,7 @@ public final class Outside {
                 case STARTING -> Role.START_CAUSE;
                 case FIRST_VIEW -> firstView.reason();
                 case CLONED_DISK -> context.clones.isClone(context.self) ? "it " + context.clones.problem(context.self) : role.cause();
-                case NO_MAJORITY, CUT_OFF, OTHER_HISTORY -> new ReachableVoters(context, decided).explain();
+                case NO_MAJORITY, CUT_OFF, OTHER_HISTORY, OTHER_HISTORY_SERVES -> new ReachableVoters(context, decided).explain();
                 case NO_VIEW -> context.obstacles.current().orElseGet(new ReachableVoters(context, decided)::explain);
             };
         }

@@ -15,6 +15,7 @@ import org.lockstep.ensemble.core.context.Context;
 public final class ReachableVoters {
     private final List<Integer> voters;
     private final int majority;
+    private final boolean otherHistoryServes;
     private final List<Integer> unreachable = new ArrayList<>();
     private final List<Integer> withNewDisk = new ArrayList<>();
     private final List<Integer> withOtherHistory = new ArrayList<>();
@@ -22,6 +23,7 @@ public final class ReachableVoters {
     public ReachableVoters(Context context, @Nullable ViewRecord decided) {
         voters = context.electorate.countedIds();
         majority = context.electorate.majority();
+        otherHistoryServes = context.peers.serverIds().stream().anyMatch(context.histories::servesOther);
         for (int serverId : voters) {
             if (context.histories.conflictsWith(serverId)) {
                 withOtherHistory.add(serverId);
@@ -41,6 +43,9 @@ public final class ReachableVoters {
     WaitReason waitReason() {
         if (areMajority()) {
             return WaitReason.NO_VIEW;
+        }
+        if (otherHistoryServes) {
+            return WaitReason.OTHER_HISTORY_SERVES;
         }
         return withOtherHistory.isEmpty() ? WaitReason.NO_MAJORITY : WaitReason.OTHER_HISTORY;
     }

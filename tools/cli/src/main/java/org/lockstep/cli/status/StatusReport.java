@@ -3,6 +3,7 @@ package org.lockstep.cli.status;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,7 +44,16 @@ public final class StatusReport {
     }
 
     public boolean allServing() {
-        return complete && servers.stream().allMatch(ServerStatus::isServing);
+        return complete && !isSplit() && servers.stream().allMatch(ServerStatus::isServing);
+    }
+
+    /** Whether two views without a common member serve. Restored disks allow that after a change of the voters. */
+    private boolean isSplit() {
+        List<List<Integer>> views = servers.stream()
+                .filter(server -> server.isServing() && server.isViewMember())
+                .map(server -> server.idsInView("members").toList())
+                .toList();
+        return views.stream().anyMatch(one -> views.stream().anyMatch(other -> Collections.disjoint(one, other)));
     }
 
     private long uncheckedVoters() {
@@ -62,7 +72,7 @@ public final class StatusReport {
     }
 
     boolean oneMayBeRestarted() {
-        if (!complete || uncheckedVoters() > 0) {
+        if (!complete || uncheckedVoters() > 0 || isSplit()) {
             return false;
         }
         RestartAdvice advice = RestartAdvice.forVoter(
@@ -136,6 +146,9 @@ public final class StatusReport {
                 String name = Objects.toString(server.id(), server.address());
                 lines.add("The clock of server " + name + " is " + server.field("Clock") + ": check NTP there.");
             }
+        }
+        if (isSplit()) {
+            lines.add("These servers form two ensembles, and both take writes: stop one of them (docs/backup.md).");
         }
         lines.addAll(notes(servers));
         lines.addAll(pendingLists()); // not part of the last line, which the scripts of rolling restarts wait for

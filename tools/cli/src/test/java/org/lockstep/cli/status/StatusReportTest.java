@@ -38,6 +38,19 @@ class StatusReportTest {
     }
 
     @Test
+    void twoViewsWithoutACommonMemberAreAnError() throws Exception {
+        StatusReport report = report(
+                THREE,
+                "View: 7 (members 1,2; rank 0)\n" + LEADER,
+                "View: 7 (members 1,2; rank 1)\n" + FOLLOWER,
+                "View: 9 (members 3; rank 0)\n" + LEADER);
+
+        assertFalse(report.allServing());
+        assertFalse(report.oneMayBeRestarted());
+        assertTrue(String.join("\n", report.table()).contains("form two ensembles"));
+    }
+
+    @Test
     void aRestartMustLeaveAMajorityAndMinView() throws Exception {
         assertTrue(report(THREE, LEADER, FOLLOWER, FOLLOWER).oneMayBeRestarted());
         assertFalse(report(THREE, LEADER, FOLLOWER, DOWN).oneMayBeRestarted());
