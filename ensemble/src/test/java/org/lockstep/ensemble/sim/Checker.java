@@ -30,6 +30,7 @@ class Checker {
     private final Map<Secured, long[]> secured = new HashMap<>();
     private final Map<Attempt, ViewRecord> proposed = new HashMap<>();
     private final Map<Attempt, Set<Voter>> accepted = new HashMap<>();
+    private final Map<Long, ViewRecord> keepingHistory = new HashMap<>();
     private final Map<Long, ViewRecord> chosenValues = new HashMap<>();
     private final Map<MemberId, Report> reports = new HashMap<>();
     private final List<Long> order = new ArrayList<>();
@@ -119,6 +120,10 @@ class Checker {
             require(allHeard || upNanos >= config.options().restartGraceNanos(),
                     "view %d forgets a tail %d ms after its coordinator's start, and not all disks were heard", accept.viewId(),
                     upNanos / SimConfig.MILLI);
+        }
+        if (ViewRecord.hasHistories(accept.value()) && accept.viewId() > 1 && accept.value().newHistory() == null) {
+            ViewRecord rival = keepingHistory.putIfAbsent(accept.viewId(), accept.value());
+            require(rival == null || rival.equals(accept.value()), "two proposals for view %d share a history", accept.viewId());
         }
         ViewRecord before = proposed.putIfAbsent(new Attempt(accept.viewId(), accept.ballot()), accept.value());
         require(before == null || before.equals(accept.value()), "ballot %s proposes %s and %s", accept.ballot(), before,

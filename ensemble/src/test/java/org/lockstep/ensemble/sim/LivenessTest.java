@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.ensemble.core.AcceptorRecord;
+import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
@@ -107,7 +109,8 @@ class LivenessTest {
         outage.node(member).input(outage.node(member).process(), core -> assertTrue(core.leave()));
 
         outage.requireWrites(7 * 1100 * MILLI + 300 * MILLI, 10 * SECOND);
-        assertTrue(outage.node(3).disk().recover().acceptor().viewId() <= viewId, "the standby has voted");
+        AcceptorRecord stored = outage.node(3).disk().recover().acceptor();
+        assertTrue(stored.viewId() <= viewId || stored.promised().equals(Ballot.NONE), "the standby has voted");
         assertEquals(List.of(3 - member, 3), outage.members());
         assertEquals(viewId + 1, outage.simulation.checker().lastDecided().viewId());
     }

@@ -30,6 +30,7 @@ class RestoredDisksTest {
         ONE_SERVER_OUTVOTES(
                 "gives up its data",
                 edit("context/Histories", "return others.size() >=", "return !others.isEmpty() || 0 >=")),
+        RIVALS_SHARE_HISTORY("share a history", edit("election/Acceptor", " && firstLivePromise == null", "")),
         NEVER_RESTORES(STUCK, edit("election/RestartChoice", "? restore(problem)", "? waitForRecovery(problem)")),
         OLDEST_LOG_CHOSEN(
                 STUCK + "|earliest copy",

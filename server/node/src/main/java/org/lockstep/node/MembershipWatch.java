@@ -10,7 +10,7 @@ import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.ensemble.core.WaitReason;
-import org.lockstep.ensemble.core.following.ReachableVoters;
+import org.lockstep.ensemble.core.context.Obstacles;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
@@ -161,7 +161,7 @@ final class MembershipWatch implements AutoCloseable {
             return null;
         }
         return "Its configured list of the voters " + listed + " is not in force. Start "
-                + ReachableVoters.servers(missing) + " with the same data and configuration as before, or repair the"
+                + Obstacles.servers(missing) + " with the same data and configuration as before, or repair the"
                 + " network. Then run lockstep status, which says what an edited list needs. " + LAST_RESORT;
     }
 

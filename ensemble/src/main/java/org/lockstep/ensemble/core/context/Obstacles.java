@@ -1,5 +1,6 @@
 package org.lockstep.ensemble.core.context;
 
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -45,5 +46,10 @@ public final class Obstacles {
     public Optional<String> current() {
         boolean isRecent = context.running.now() - heardAt < VALID_TIMEOUTS * context.options.failureTimeoutNanos();
         return last != null && isRecent && concernsNextView(last) ? Optional.of(last.text()) : Optional.empty();
+    }
+
+    /** {@code server 2} or {@code servers [2, 3]}. */
+    public static String servers(List<Integer> ids) {
+        return ids.size() == 1 ? "server " + ids.get(0) : "servers " + ids;
     }
 }

@@ -1,6 +1,6 @@
 package org.lockstep.ensemble.core.election;
 
-import static org.lockstep.ensemble.core.following.ReachableVoters.servers;
+import static org.lockstep.ensemble.core.context.Obstacles.servers;
 
 import java.util.List;
 import java.util.stream.Stream;

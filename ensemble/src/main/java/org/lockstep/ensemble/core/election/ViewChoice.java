@@ -19,9 +19,9 @@ import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.context.Obstacles;
 import org.lockstep.ensemble.core.election.RestartReports.Candidate;
 import org.lockstep.ensemble.core.election.RestartReports.Cut;
-import org.lockstep.ensemble.core.following.ReachableVoters;
 import org.lockstep.ensemble.core.steady.ActiveView;
 
 /**
@@ -367,7 +367,7 @@ public final class ViewChoice {
 
     /** Every failover passes through here, so the text is made only when it is needed. */
     private Proposal waitForPromises(List<Vote> votes) {
-        obstacle = () -> "the coordinator has no promise from " + ReachableVoters.servers(context.electorate.countedIds().stream()
+        obstacle = () -> "the coordinator has no promise from " + Obstacles.servers(context.electorate.countedIds().stream()
                 .filter(serverId -> votes.stream().noneMatch(vote -> vote.from().serverId() == serverId)).toList());
         return null;
     }

@@ -1,5 +1,7 @@
 package org.lockstep.ensemble.core.following;
 
+import static org.lockstep.ensemble.core.context.Obstacles.servers;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -73,10 +75,5 @@ public final class ReachableVoters {
                     + (missing.isEmpty() ? "" : "; " + missing);
         }
         return "writes need " + majority + " of the voters " + voters + ", but " + missing;
-    }
-
-    /** {@code server 2} or {@code servers [2, 3]}. */
-    public static String servers(List<Integer> ids) {
-        return ids.size() == 1 ? "server " + ids.get(0) : "servers " + ids;
     }
 }

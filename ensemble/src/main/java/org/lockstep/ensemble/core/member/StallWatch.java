@@ -1,6 +1,6 @@
 package org.lockstep.ensemble.core.member;
 
-import static org.lockstep.ensemble.core.following.ReachableVoters.servers;
+import static org.lockstep.ensemble.core.context.Obstacles.servers;
 
 import java.util.Arrays;
 import java.util.List;

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** Servers 1 and 2 are the view. Server 3 follows it from outside, and has applied a write that an old disk lacks. */
@@ -65,6 +66,18 @@ class OutdatedDiskTest {
 
         assertNotNull(bench.members.get(0).status().view());
         assertEquals(List.of(1), bench.baseValues(0));
+    }
+
+    @Test
+    void aServerWithDataIgnoresAViewOfAnotherEnsemble() {
+        Bench bench = viewOfTwo(FsyncPolicy.DURABLE);
+        ViewRecord own = bench.members.get(2).status().decided();
+        ViewRecord recovered = new ViewRecord(
+                70_000, new UUID(7, 7), own.members(), own.voters(), own.origin(), own.source(), own.trim());
+
+        bench.members.get(2).message(own.members().get(0), new Message.Decided(recovered));
+
+        assertEquals(own, bench.members.get(2).status().decided());
     }
 
     private static Bench viewOfTwo(FsyncPolicy policy) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.ensemble.core.following.ReachableVoters;
+import org.lockstep.ensemble.core.context.Obstacles;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleServer;
 import org.lockstep.server.config.ServerList;
@@ -176,7 +176,7 @@ final class ListSurvey {
             List<Integer> others =
                     kept.stream().filter(id -> !supporters.contains(id)).toList();
             boolean anyStale = others.stream().anyMatch(holderIds(list)::contains);
-            return "Restart " + ReachableVoters.servers(others) + (anyStale ? " with the list in force, and then" : "")
+            return "Restart " + Obstacles.servers(others) + (anyStale ? " with the list in force, and then" : "")
                     + " with it";
         }
         if (list.voterIds().size() == 1) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
-import org.lockstep.ensemble.core.following.ReachableVoters;
+import org.lockstep.ensemble.core.context.Obstacles;
 import org.lockstep.node.membership.ListSurvey.Verdict;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.view.EnsembleView;
@@ -260,14 +260,14 @@ public final class MembershipKeeper {
         List<Integer> leaving = voterIds.stream()
                 .filter(id -> !verdict.list().voterIds().contains(id))
                 .toList();
-        return "The server list of " + ReachableVoters.servers(verdict.supporterIds())
+        return "The server list of " + Obstacles.servers(verdict.supporterIds())
                 + " differs from the membership, and is not in force: "
                 + Objects.requireNonNullElse(
                         obstacle(verdict, voterIds), "enough voters have it. If this lasts, see their logs")
                 + "."
                 + (leaving.isEmpty()
                         ? ""
-                        : " Do not retire " + ReachableVoters.servers(leaving) + " yet, or writes may stop.");
+                        : " Do not retire " + Obstacles.servers(leaving) + " yet, or writes may stop.");
     }
 
     private @Nullable String obstacle(Verdict verdict, List<Integer> voterIds) {

@@ -112,7 +112,7 @@ public final class SmallInstallation {
         try {
             return new PeerSegments(ensemble.pids());
         } catch (IOException e) {
-            contender.log("TCP segments are not counted, which needs ss from iproute2: %s", e.getMessage());
+            contender.log("TCP segments are not counted, which needs ss from iproute2: %s", e);
             return null;
         }
     }
