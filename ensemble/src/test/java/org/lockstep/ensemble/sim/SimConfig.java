@@ -173,6 +173,9 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         faults.removeAll(EnumSet.of(Fault.LYING_DISK, Fault.WIPED_DISK, Fault.FLIPPED_BIT, Fault.POWER_ALL, Fault.OTHER_SETTINGS));
         faults.addAll(seed % 2 == 0 ? SICKNESS : Set.of());
         faults.add(Fault.RESTORED_DISKS);
+        if (seed % 4 == 1) { // without other faults, the copies and an overlooked server can be in the same view
+            return chosen.durable().with(false, EnumSet.of(Fault.RESTORED_DISKS), 0, 10);
+        }
         return seed % 3 == 0 ? chosen : chosen.durable();
     }
 
