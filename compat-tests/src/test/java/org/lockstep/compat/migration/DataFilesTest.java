@@ -201,6 +201,8 @@ class DataFilesTest {
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
             file.setLength(end - 5L);
         }
+        // ZooKeeper takes its snapshots at random, so one may have the last transaction.
+        Files.deleteIfExists(log.resolveSibling("snapshot." + Long.toHexString(lastZxid)));
         ZooKeeperData read = read(data);
         assertWhole(read);
         assertEquals(lastZxid - 1, read.lastZxid());
