@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -54,6 +55,8 @@ class SessionSecretTest {
             owner.create("/lock", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             writes.acrossRestarts(ensemble, Map.of("sessionSecretFile", secret.toString()), 0, 1, 2);
             writes.acrossRestarts(ensemble, Map.of("sessionSecretUse", "given"), 0, 1, 2);
+            // Embedded servers can all restart before a client has reconnected once.
+            Await.until("the owner has its new password", () -> !Arrays.equals(guess(session), owner.getSessionPasswd()));
             writes.acrossRestarts(ensemble, Map.of("sessionSecretUse", "required"), 0, 1, 2);
             Await.until("the owner is back", () -> owner.getState().isConnected());
             for (int i = 0; i < 3; i++) {
