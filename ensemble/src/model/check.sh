@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks the model of the ensemble with spin: sound in each configuration, searched to the end; and each planted error is found.
 # check.sh [NAME...]: only these configurations, planted errors or goals. Needs spin and gcc. Exit code 1 when anything is not as
-# it must be.
+# it must be. With CHANGED_SINCE=COMMIT, it checks only the rows and models that differ from that commit.
 set -uo pipefail
 
 MODELS=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
@@ -187,8 +187,22 @@ must_be_found() {
     printf '%-30s found: %9d states, %s\n' "$bug" "$(awk '/states, stored/ { print int($1) }' "$out")" "$property"
 }
 
+# has_changed NAME CONFIGURATION: whether either row, or a file of its model, differs from $CHANGED_SINCE.
+has_changed() {
+    local flags model=lockstep included
+    flags_of "$2"
+    [[ ${flags[0]} != -DMODEL=* ]] || model=${flags[0]#*=}
+    mapfile -t included < <(sed -n 's/^#include "\(.*\)"/\1/p' "$MODELS/$model.pml")
+    ! git -C "$MODELS" diff --quiet "$CHANGED_SINCE" -- "$model.pml" "${included[@]}" ||
+        grep -qE "^\+ +\"($1|$2) " < <(git -C "$MODELS" diff "$CHANGED_SINCE" -- check.sh)
+}
+
+# wanted ROW
 wanted() {
-    local name=$1 one
+    local name configuration one
+    read -r name configuration _ <<<"$1"
+    [[ $configuration != -D* ]] || configuration=$name
+    [[ -z ${CHANGED_SINCE:-} ]] || has_changed "$name" "$configuration" || return 1
     ((${#only[@]} == 0)) && return 0
     for one in "${only[@]}"; do
         [[ $one == "$name" ]] && return 0
@@ -202,16 +216,16 @@ only=("$@")
 states=0 configurations=0 bugs=0 goals=0
 work=$(mktemp -d)
 for row in "${SOUND[@]}"; do
-    wanted "${row%% *}" && must_be_sound "${row%% *}"
+    wanted "$row" && must_be_sound "${row%% *}"
 done
 for row in "${BUGS[@]}"; do
     # shellcheck disable=SC2086
-    wanted "${row%% *}" && must_be_found BUG $row && bugs=$((bugs + 1))
+    wanted "$row" && must_be_found BUG $row && bugs=$((bugs + 1))
 done
 for row in "${GOALS[@]}"; do
     # shellcheck disable=SC2086
-    wanted "${row%% *}" && must_be_found GOAL $row && goals=$((goals + 1))
+    wanted "$row" && must_be_found GOAL $row && goals=$((goals + 1))
 done
-((configurations + bugs + goals > 0)) || fail "nothing is called ${only[*]}"
+((configurations + bugs + goals > 0 || ${#only[@]} == 0)) || fail "nothing is called ${only[*]}"
 printf 'model: %d configurations sound in all their %d states, %d planted errors found, %d goals reached; %d s\n' \
     "$configurations" "$states" "$bugs" "$goals" "$SECONDS"
