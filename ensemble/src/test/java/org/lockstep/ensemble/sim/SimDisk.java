@@ -205,7 +205,7 @@ final class SimDisk {
     }
 
     /** Whether a state was copied that stands behind the log's end, in the same view. */
-    private boolean isBehindState() {
+    boolean isBehindState() {
         Position at = state.position();
         long order = state.slot == null ? Order.NONE : Order.of(at.index(), at.rank());
         return installed != null && at.viewId() == installed.viewId() && order != Order.NONE

@@ -303,11 +303,12 @@ final class Simulation {
         return true;
     }
 
-    /** Whether a disk that lies has forgotten all of the last view: until that is mended it is lost, and no second one may be. */
+    /** Whether a disk that lies has forgotten all of the last view, or writes that its own state has: until that is mended it is lost, and no second one may be. */
     private boolean hasOlderCopy() {
         ViewRecord last = checker.lastDecided();
         return config.trouble().faults().contains(Fault.LYING_DISK) && last.members().stream()
-                .anyMatch(member -> nodes[member.serverId()].disk().installed().viewId() < last.viewId());
+                .anyMatch(member -> nodes[member.serverId()].disk().installed().viewId() < last.viewId()
+                        || nodes[member.serverId()].disk().isBehindState());
     }
 
     /** Whether the disk of {@code member} holds the base of {@code view}, or what is to be cut to it. */
