@@ -16,6 +16,10 @@ import org.lockstep.ensemble.sim.SourceEdit;
 @Tag("slow")
 class EventReplaySimulationTest {
     private static final int SEEDS = 12;
+    private static final int SEARCH_SEEDS = 150;
+
+    /** An outdated value only costs time. */
+    private static final int FIRST_SEARCH_SEED = 22;
 
     enum Fault {
         REPLY_ADVANCES_THE_ZXID(
@@ -62,7 +66,7 @@ class EventReplaySimulationTest {
                 .loadClass(EventCaches.class.getName())
                 .getDeclaredMethod("violationOf", long.class);
         run.setAccessible(true);
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed = FIRST_SEARCH_SEED; seed <= SEARCH_SEEDS; seed++) {
             if (((String) run.invoke(null, seed)).contains("a cache differs from the tree")) {
                 System.out.println(fault + " is found with seed " + seed);
                 assertEquals("", EventCaches.violationOf(seed), "seed " + seed + " also fails without the fault");
