@@ -31,7 +31,8 @@ public enum WaitReason {
                         + " If a majority of the disks is lost for good, see docs/recovery.md.";
             case NO_VIEW -> "If this lasts, start any missing voter, and check the voters' disks and logs.";
             case OTHER_HISTORY ->
-                "Start any missing voter: the history that has a majority then serves. If none has, stop all servers"
+                "Empty every server that became a voter after the copies. Then start any missing voter: the history"
+                        + " that has a majority serves. If none has, stop all servers"
                         + " and run zkServer.sh recover on the one whose data you want (docs/recovery.md).";
             case OTHER_HISTORY_SERVES ->
                 "Another history is serving. Do not start the missing voters with their data, or two ensembles may"

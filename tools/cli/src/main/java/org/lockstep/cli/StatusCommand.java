@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         exitCodeOnExecutionException = Target.INVALID,
         exitCodeList = {
             "0:Every server is serving.",
-            "1:Some servers are not serving, or could not be found or checked.",
+            "1:Some servers are not serving, could not be found or checked, or form two ensembles.",
             "2:No voter was found serving.",
             "3:Invalid arguments or configuration."
         },

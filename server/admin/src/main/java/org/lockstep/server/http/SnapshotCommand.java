@@ -10,9 +10,7 @@ import org.lockstep.backup.KeptOrder;
 import org.lockstep.backup.LiveSnapshot;
 import org.lockstep.backup.LiveState;
 import org.lockstep.backup.OutgoingCopy;
-import org.lockstep.ensemble.core.MemberStatus;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.Role;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.server.admin.BackupSource;
 import org.lockstep.server.admin.Facts;
@@ -68,7 +66,7 @@ final class SnapshotCommand implements Command.Work {
         if (!query.parameters().getOrDefault("ensemble", ensemble).equals(ensemble)) {
             return failed(410, "this server belongs to another ensemble than the backup");
         }
-        if (after != null && isOtherHistory(facts, after, query.parameters().get("history"))) {
+        if (after != null && access.isOtherHistory(after, query.parameters().get("history"))) {
             return failed(410, "this server has another history than the backup, because disks were restored");
         }
         if ("false".equalsIgnoreCase(query.parameters().get("streaming"))) {
@@ -79,19 +77,6 @@ final class SnapshotCommand implements Command.Work {
         }
         Map<String, Object> part = new OrderPart(facts, access, readable, reader).answer(after, query.parameters().containsKey("hold"));
         return part != null ? part : alone(() -> checkTree(facts, access, reader));
-    }
-
-    /** A backup cannot be in a later view than a member whose view runs. An older tool names no history. */
-    private static boolean isOtherHistory(Facts facts, Position after, String history) {
-        MemberStatus status = history == null ? null : facts.ask(server -> server.backupSource().replica().status().member());
-        if (status == null || status.decided() == null) {
-            return false;
-        }
-        if (after.viewId() > status.decided().viewId()) {
-            return status.role().equals(Role.MEMBER) && !status.isChangingView();
-        }
-        String own = status.decided().historyName(after.viewId());
-        return own != null && !own.equals(history);
     }
 
     /** ZooKeeper writes a snapshot file on the server for this. Here the checkpoint is what a restart begins with. */

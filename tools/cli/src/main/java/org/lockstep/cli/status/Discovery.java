@@ -204,6 +204,13 @@ public final class Discovery {
 
     /** Seeds that match no line are usually other names of listed servers, but may be the ones that were not found. */
     private List<ServerStatus> withOtherSeeds(List<ServerStatus> rows) {
+        List<ServerStatus> all = Stream.concat(
+                        rows.stream(),
+                        seeds.stream().filter(seed -> rows.stream().noneMatch(seed::hasAddressOf)))
+                .toList();
+        if (StatusReport.isSplit(all)) {
+            return all;
+        }
         List<ServerStatus> others = seeds.stream()
                 .filter(seed -> seed.ownId().isEmpty())
                 .filter(seed -> rows.stream().noneMatch(seed::hasAddressOf))

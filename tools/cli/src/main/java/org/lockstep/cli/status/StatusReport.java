@@ -44,11 +44,11 @@ public final class StatusReport {
     }
 
     public boolean allServing() {
-        return complete && !isSplit() && servers.stream().allMatch(ServerStatus::isServing);
+        return complete && !isSplit(servers) && servers.stream().allMatch(ServerStatus::isServing);
     }
 
     /** Whether two views without a common member serve. Restored disks allow that after a change of the voters. */
-    private boolean isSplit() {
+    static boolean isSplit(List<ServerStatus> servers) {
         List<List<Integer>> views = servers.stream()
                 .filter(server -> server.isServing() && server.isViewMember())
                 .map(server -> server.idsInView("members").toList())
@@ -72,7 +72,7 @@ public final class StatusReport {
     }
 
     boolean oneMayBeRestarted() {
-        if (!complete || uncheckedVoters() > 0 || isSplit()) {
+        if (!complete || uncheckedVoters() > 0 || isSplit(servers)) {
             return false;
         }
         RestartAdvice advice = RestartAdvice.forVoter(
@@ -147,7 +147,7 @@ public final class StatusReport {
                 lines.add("The clock of server " + name + " is " + server.field("Clock") + ": check NTP there.");
             }
         }
-        if (isSplit()) {
+        if (isSplit(servers)) {
             lines.add("These servers form two ensembles, and both take writes: stop one of them (docs/backup.md).");
         }
         lines.addAll(notes(servers));
@@ -174,6 +174,9 @@ public final class StatusReport {
     }
 
     private String warning() {
+        if (isSplit(servers)) {
+            return "they do not share their data.";
+        }
         if (servingVoters() > 0) {
             return "do not restart a running server, or writes may stop.";
         }
