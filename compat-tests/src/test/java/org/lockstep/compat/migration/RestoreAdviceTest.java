@@ -136,7 +136,7 @@ class RestoreAdviceTest {
     @Test
     void twoHistoriesWithoutAMajorityWaitForTheMissingVoter() throws Exception {
         meetWithoutMajority();
-        assertAdvises(3, "another history", "Start any missing voter");
+        assertAdvises(3, "another history", "start any missing voter");
 
         ensemble.start(2);
         ensemble.assertAllHave("old", "new");
