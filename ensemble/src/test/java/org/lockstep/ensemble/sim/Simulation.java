@@ -303,7 +303,7 @@ final class Simulation {
         return true;
     }
 
-    /** Whether a disk that lies has forgotten all of the last view, or writes that its own state has: until that is mended it is lost, and no second one may be. */
+    /** Whether a lying disk has lost the last view, or writes that its state has. Until it is repaired, no second disk may fail. */
     private boolean hasOlderCopy() {
         ViewRecord last = checker.lastDecided();
         return config.trouble().faults().contains(Fault.LYING_DISK) && last.members().stream()

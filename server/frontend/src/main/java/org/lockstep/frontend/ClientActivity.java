@@ -38,7 +38,7 @@ final class ClientActivity {
         }
     }
 
-    /** Whether requests came of late, all of them from one client that does not pause between them. */
+    /** Whether there were recent requests, all from one client that does not pause between them. */
     boolean isSole(long nowNanos) {
         return Math.min(soleBursts, steadyBursts) >= SOLE_BURSTS_MIN && nowNanos - lastNanos <= QUIET_NANOS;
     }
