@@ -41,6 +41,17 @@ final class LinkZnodes implements Znodes {
             case ErrorCode.NO_AUTH -> "NoAuth";
             case ErrorCode.BAD_VERSION -> "BadVersion";
             case ErrorCode.NOT_READ_ONLY -> "NotReadOnly (the ensemble is read-only)";
+            case ErrorCode.NO_NODE -> "NoNode";
+            case ErrorCode.NODE_EXISTS -> "NodeExists";
+            case ErrorCode.NOT_EMPTY -> "NotEmpty";
+            case ErrorCode.NO_CHILDREN_FOR_EPHEMERALS -> "NoChildrenForEphemerals";
+            case ErrorCode.INVALID_ACL -> "InvalidACL";
+            case ErrorCode.BAD_ARGUMENTS -> "BadArguments";
+            case ErrorCode.QUOTA_EXCEEDED -> "QuotaExceeded";
+            case ErrorCode.THROTTLED_OP -> "ThrottledOp";
+            case ErrorCode.SESSION_EXPIRED -> "SessionExpired";
+            case ErrorCode.UNIMPLEMENTED -> "Unimplemented";
+            case ErrorCode.SYSTEM_ERROR -> "SystemError";
             default -> "error " + error;
         };
         return new FailedException(what + " for " + path + Znodes.adviceFor(error), null);

@@ -40,11 +40,13 @@ interface Znodes extends AutoCloseable {
         }
     }
 
-    /** What to append to the message for an error code, if repeating the request cannot help by itself. */
+    /** What to append to the message for an error code: its likely cause, or what helps. */
     static String adviceFor(int error) {
         return switch (error) {
             case ErrorCode.UNIMPLEMENTED -> "; TTL znodes need extendedTypesEnabled=true on the servers";
             case ErrorCode.SYSTEM_ERROR -> "; a server's disk may be nearly full (see zk_disk_low), so free up space first";
+            case ErrorCode.NO_NODE, ErrorCode.NODE_EXISTS, ErrorCode.NOT_EMPTY, ErrorCode.BAD_VERSION ->
+                    "; another client may have changed the tree during the restore";
             default -> "";
         };
     }
