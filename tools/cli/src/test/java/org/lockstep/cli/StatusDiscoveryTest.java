@@ -128,6 +128,25 @@ class StatusDiscoveryTest {
     }
 
     @Test
+    void anUnlistedServerOfAnotherEnsemble() throws Exception {
+        start(id -> "127.0.0.1", id -> ";127.0.0.1:" + ports[id], id -> Map.of());
+        String stranger = "127.0.0.1:" + FreePorts.next();
+        Path data = Files.createDirectory(directory.resolve("data7"));
+        Files.writeString(data.resolve("myid"), "7");
+        Properties own = new Properties();
+        own.putAll(Map.of("dataDir", data.toString(), "standaloneEnabled", "false", "bootstrap.wait", "0"));
+        own.setProperty("server.7", "127.0.0.1:" + FreePorts.next() + ":1;" + stranger);
+        servers.put(7, LockstepServer.start(ServerConfig.of(own), (what, cause) -> {}));
+
+        Result result =
+                awaitRows(List.of("1 serving", "2 serving", "3 serving", "- serving"), address(1) + "," + stranger);
+        assertEquals(1, result.code());
+        assertTrue(result.out().contains("Not in the membership: " + stranger + ". Check the addresses"), result.out());
+        assertTrue(result.out().contains("If they were one ensemble before disks were restored"), result.out());
+        assertTrue(result.out().contains("3 of 3 voters are serving"), result.out());
+    }
+
+    @Test
     void portsThatAcceptOnlyTls() throws Exception {
         String store = directory.resolve("store.p12").toString();
         List<String> keytool = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));

@@ -40,7 +40,16 @@ public final class StatusReport {
     }
 
     public int servingVoters() {
-        return (int) servers.stream().filter(ServerStatus::isServingVoter).count();
+        return (int) servers.stream()
+                .filter(server -> server.isServingVoter() && !isUnlisted(server))
+                .count();
+    }
+
+    /** Whether the server has told its id, and the membership has no line for it. */
+    private boolean isUnlisted(ServerStatus server) {
+        return server.id() == null
+                && server.ownId().isPresent()
+                && servers.stream().anyMatch(each -> each.id() != null);
     }
 
     public boolean allServing() {
@@ -148,7 +157,7 @@ public final class StatusReport {
             }
         }
         if (isSplit(servers)) {
-            lines.add("These servers form two ensembles, and both take writes: stop one of them (docs/backup.md).");
+            lines.addAll(splitNotes());
         }
         lines.addAll(notes(servers));
         lines.addAll(pendingLists()); // not part of the last line, which the scripts of rolling restarts wait for
@@ -160,6 +169,18 @@ public final class StatusReport {
                     + (oneMayBeRestarted() ? "one server may be restarted." : warning()));
         }
         return lines;
+    }
+
+    /** {@code srvr} names no ensemble, so a wrong address looks the same as the other half of a split. */
+    private List<String> splitNotes() {
+        List<String> unlisted = servers.stream()
+                .filter(this::isUnlisted)
+                .map(ServerStatus::address)
+                .toList();
+        return List.of(
+                (unlisted.isEmpty() ? "" : "Not in the membership: " + String.join(", ", unlisted) + ". ")
+                        + "Check the addresses: these servers form two ensembles, which may be unrelated.",
+                "If they were one ensemble before disks were restored, stop one of the two, because both take writes (docs/backup.md).");
     }
 
     /** Only members of the view are sure to hear from every voter. */
@@ -175,7 +196,7 @@ public final class StatusReport {
 
     private String warning() {
         if (isSplit(servers)) {
-            return "they do not share their data.";
+            return "the servers above do not all share their data.";
         }
         if (servingVoters() > 0) {
             return "do not restart a running server, or writes may stop.";
