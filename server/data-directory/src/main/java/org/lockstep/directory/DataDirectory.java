@@ -156,7 +156,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     private void prepareFiles(StorageOptions options) throws IOException {
         if (!Files.exists(directory)) {
             DirectoryFormat.refuseApache(held);
-            format(options);
+            format(options, Founding.blank());
         }
         diskId = DirectoryFormat.read(directory);
         featureLevel = FeatureLevelMark.read(held);
@@ -210,7 +210,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
                 LOG.info("The log of {} was moved to {}", directory, SetAside.move(lock.dataLogDir(), prefix, logDirectory));
             }
             Path folder = SetAside.move(held, prefix, directory);
-            format(options);
+            format(options, Founding.blank());
             diskId = DirectoryFormat.read(directory);
             return folder;
         } catch (IOException e) {
@@ -220,21 +220,28 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
 
     /**
      * Moves the files of another server to a folder beside them, and makes a blank disk with an id of its own. Nothing may be open.
+     * If the files are from an ensemble that has served, the new disk cannot found another: every server may have such a copy.
      *
      * @param serverId the server that the files belong to
      */
     public void replaceCopy(StorageOptions options, int serverId) {
         requireStateClosed();
         String name = "server-" + serverId + "-" + diskId;
+        boolean hadEnsemble = isReplacement() || !StateFiles.mainFile(this).equals(blankFile());
         try {
             if (hasOwnLogDirectory()) { // first, as in replaceDisk
                 moveUnique(logDirectory, name);
             }
             Path folder = moveUnique(directory, name);
-            format(options);
+            format(options, hadEnsemble ? Founding.joining(UUID.randomUUID()) : Founding.blank());
             diskId = DirectoryFormat.read(directory);
-            LOG.warn("{} was created by server {}, so it was moved to {}, which you can delete. This server starts with an empty data "
-                    + "directory and gets the data from its ensemble", directory, serverId, folder);
+            String advice = hadEnsemble
+                    ? "Keep that folder until this server is serving. If no voter has data of its own, they all wait: stop them, put the "
+                            + "folder in place of the new lockstep-3 (in dataLogDir too), and run zkServer.sh recover on this server only "
+                            + "(docs/recovery.md)"
+                    : "You can delete that folder";
+            LOG.warn("{} was created by server {}, so it was moved to {}. This server starts with an empty data directory and gets the "
+                    + "data from its ensemble. {}", directory, serverId, folder, advice);
         } catch (IOException e) {
             throw unusable("cannot move " + directory + " aside", e);
         }
@@ -293,10 +300,10 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         }
     }
 
-    private void format(StorageOptions options) throws IOException {
+    private void format(StorageOptions options, Founding founding) throws IOException {
         featureLevel = SharedSettings.LEVEL_MIN;
         levelKnown = false;
-        new DirectoryMaker(held, lock.dataLogDir(), bootId, options).make(Founding.blank());
+        new DirectoryMaker(held, lock.dataLogDir(), bootId, options).make(founding);
     }
 
     /** The kernel's boot id; tests that play a reboot set the system property instead. */

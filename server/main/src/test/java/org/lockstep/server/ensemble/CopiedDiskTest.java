@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,8 +14,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.server.ExitCode;
+import org.lockstep.server.ServerRecovery;
 import org.lockstep.server.StartException;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.zkfiles.recovery.Recovery;
 
 /** A data directory runs only as the server that it belongs to. */
 class CopiedDiskTest {
@@ -60,6 +67,52 @@ class CopiedDiskTest {
             ensemble.listing(2, 1, 2, 3).start(2);
             assertTrue(ensemble.has(2, "/data"));
             assertEquals(List.of(), ensemble.failures);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 5})
+    @Tag("slow")
+    void copiesOfAnObserverFoundNoEmptyEnsembleAndCanBeRecovered(int featureLevel) throws Exception {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4);
+                LogLines log = new LogLines()) {
+            ensemble.with("featureLevel", "" + featureLevel).form();
+            ensemble.create(4, "/data");
+            for (int id = 4; id >= 1; id--) {
+                ensemble.stop(id);
+            }
+            for (int id = 5; id <= 7; id++) {
+                copy(ensemble.dataDir(4), ensemble.dataDir(id));
+                ensemble.listing(id, 5, 6, 7).start(id);
+            }
+            ensemble.await("the servers have met", () -> {
+                String status = ensemble.word(7, "srvr");
+                assertFalse(status.contains("Mode:"), status);
+                return status.contains("but no server that has a view");
+            });
+            assertEquals(3, log.containing("run zkServer.sh recover").size());
+
+            for (int id = 5; id <= 7; id++) {
+                ensemble.stop(id);
+            }
+            recoverFromMovedCopy(ensemble.config(5));
+            for (int id = 5; id <= 7; id++) {
+                ensemble.start(id);
+            }
+            assertTrue(ensemble.has(7, "/data"));
+            assertEquals(List.of(), ensemble.failures);
+        }
+    }
+
+    private static void recoverFromMovedCopy(ServerConfig config) throws Exception {
+        Path current = config.dataDir().resolve("lockstep-3");
+        DirectoryReplacement.deleteTree(current);
+        try (DirectoryStream<Path> moved = Files.newDirectoryStream(config.dataDir(), "server-4-*")) {
+            Files.move(moved.iterator().next(), current);
+        }
+        try (Recovery recovery = Recovery.open(config.dataDir(), config.dataLogDir())) {
+            ServerRecovery.prepare(recovery, config);
+            recovery.commit();
         }
     }
 
