@@ -14,17 +14,21 @@ public final class EmbeddedAdmin implements Facts {
     private final EmbeddedEnsemble ensemble;
     private final int id;
 
-    EmbeddedAdmin(EmbeddedEnsemble ensemble, int id) {
+    public EmbeddedAdmin(EmbeddedEnsemble ensemble, int id) {
         this.ensemble = ensemble;
         this.id = id;
     }
 
     /** Returns {@code HOST:PORT}. It knows nothing of the server's past, like that of a new process. */
     public static String open(EmbeddedEnsemble ensemble, int id) {
+        return open(new EmbeddedAdmin(ensemble, id));
+    }
+
+    public static String open(Facts facts) {
         int port = FreePorts.next();
         AdminServer.open(
                 new AdminConfig(true, null, true, "127.0.0.1", port, "/commands", 60_000, false, "", 0, false, null),
-                new EmbeddedAdmin(ensemble, id),
+                facts,
                 "");
         return "127.0.0.1:" + port;
     }

@@ -7,9 +7,6 @@ import java.util.HexFormat;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.ensemble.core.MemberStatus;
-import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ServerConfig;
@@ -23,7 +20,6 @@ import org.lockstep.state.acl.Identities;
  * @param identities what its password proves; its address grants nothing, because that may be a proxy's
  * @param refusal why it could not read anything as a client, or null
  * @param view the newest decided one; null before the first
- * @param isRunningMember whether this server is a member of that view, which has not ended
  */
 @NullMarked
 record BackupAccess(
@@ -31,7 +27,6 @@ record BackupAccess(
         Identities identities,
         @Nullable String refusal,
         @Nullable ViewRecord view,
-        boolean isRunningMember,
         Path dataDirectory) {
 
     /** On the main event loop. */
@@ -41,24 +36,13 @@ record BackupAccess(
         Identities identities = who == null ? Identities.NONE : who.withoutAddress();
         boolean privileged = config.snapshotsIgnoreAcls() || who != null && who.isSuper();
         boolean locksOut = !privileged && ZnodePages.refusal(config, identities) != null;
-        MemberStatus status = server.backupSource().replica().status().member();
+        ViewRecord view = server.backupSource().replica().status().decided();
         return new BackupAccess(
                 privileged || server.backupSource().replica().state().options().skipAcl(),
                 identities,
                 locksOut ? "this server requires clients to authenticate in a way that the caller did not" : null,
-                status.decided(),
-                status.role().equals(Role.MEMBER) && !status.isChangingView(),
+                view,
                 server.stateDirectory());
-    }
-
-    /** @param history of the backup's position {@code after}; null from an older tool */
-    boolean isOtherHistory(Position after, @Nullable String history) {
-        if (view == null || history == null) {
-            return false;
-        }
-        // A server that is not a running member may simply not have learned the backup's view yet.
-        String own = view.historyName(isRunningMember ? Math.min(after.viewId(), view.viewId()) : after.viewId());
-        return own != null && !own.equals(history);
     }
 
     /** The response to a caller that may not have what it asked for. */

@@ -9,6 +9,7 @@ import org.lockstep.backup.KeptOrder;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.replica.OrderCopies;
+import org.lockstep.replica.Replica;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.http.ReadableRanges.Range;
 import org.lockstep.state.acl.ReadAccess;
@@ -110,9 +111,13 @@ final class OrderPart {
     }
 
     private OrderCopies.Part read(Position after, int bytesMax) throws RefusedException {
-        CompletableFuture<OrderCopies.Part> asked = facts.ask(server -> server.backupSource().replica().copies().read(after, bytesMax, reader));
+        CompletableFuture<OrderCopies.Part> asked = facts.ask(server -> {
+            Replica replica = server.backupSource().replica();
+            // The backup's ensemble and history were checked only against that view.
+            return access.view().equals(replica.status().decided()) ? replica.copies().read(after, bytesMax, reader) : null;
+        });
         if (asked == null) {
-            throw new RefusedException(503, "this server is not currently a member of the view, or has not caught up with the backup");
+            throw new RefusedException(503, "this server is changing views, is not a member of the view, or has not caught up with the backup");
         }
         try {
             return asked.get(PATIENCE_SECONDS, TimeUnit.SECONDS);

@@ -1,6 +1,7 @@
 package org.lockstep.server.http;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -10,7 +11,9 @@ import org.lockstep.backup.KeptOrder;
 import org.lockstep.backup.LiveSnapshot;
 import org.lockstep.backup.LiveState;
 import org.lockstep.backup.OutgoingCopy;
+import org.lockstep.backup.ViewIdentity;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.server.admin.BackupSource;
 import org.lockstep.server.admin.Facts;
@@ -66,7 +69,8 @@ final class SnapshotCommand implements Command.Work {
         if (!query.parameters().getOrDefault("ensemble", ensemble).equals(ensemble)) {
             return failed(410, "this server belongs to another ensemble than the backup");
         }
-        if (after != null && access.isOtherHistory(after, query.parameters().get("history"))) {
+        ViewIdentity backupView = ViewIdentity.parse(query.parameters().get("view"));
+        if (backupView != null && backupView.conflictsWith(access.view())) {
             return failed(410, "this server has another history than the backup, because disks were restored");
         }
         if ("false".equalsIgnoreCase(query.parameters().get("streaming"))) {
@@ -152,7 +156,7 @@ final class SnapshotCommand implements Command.Work {
         boolean isHeld = log.take(server -> server.backupSource().replica().copies()
                 .hold(Positions.ofMark(server.backupSource().state().mark())));
         LiveState copy = options == null || !isHeld ? null
-                : (LiveState) take(facts, (source, zxid) -> LiveState.of(source.state(), zxid, options, access.view(),
+                : (LiveState) take(facts, (source, zxid) -> LiveState.of(source.state(), zxid, options, newestView(facts, access),
                         source.replica().clock()::timeMillis));
         if (copy == null) {
             log.release();
@@ -176,6 +180,11 @@ final class SnapshotCommand implements Command.Work {
             log.release();
             busy.set(false);
         });
+    }
+
+    /** The view may have changed during the wait for a checkpoint. */
+    private static ViewRecord newestView(Facts facts, BackupAccess access) {
+        return Objects.requireNonNullElse(facts.ask(server -> server.backupSource().replica().status().decided()), access.view());
     }
 
     /** Null when the state on the disk does not come to where the server stands now. */

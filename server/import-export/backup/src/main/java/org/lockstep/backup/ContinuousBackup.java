@@ -111,9 +111,9 @@ public final class ContinuousBackup {
                         "belongs to another backup that started from the same state; use a separate directory for each backup");
             }
             String ensembleId = response.headers().firstValue("ensemble_id").filter(id -> id.matches("[0-9a-f-]+")).orElse(null);
-            String history = response.headers().firstValue("history").filter(id -> id.matches("[0-9a-f]+")).orElse(null);
+            ViewIdentity view = ViewIdentity.parse(response.headers().firstValue("view").orElse(null));
             KeptState.Head head = KeptState.read(WatchedInput.copied(WatchedInput.counted(in, new Pace(bytesPerSecond)::moved), state),
-                    begun -> sources.begin(servers.indexOf(server), begun.position(), ensembleId, history), chunk -> { });
+                    begun -> sources.begin(servers.indexOf(server), begun.position(), ensembleId, view), chunk -> { });
             state.sync();
             OrderHeader header = new OrderHeader(KeptState.checksumOf(state.path()), OrderHeader.BYTES, OrderHeader.NONE);
             first.write(header.encode());

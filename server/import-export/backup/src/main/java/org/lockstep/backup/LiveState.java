@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -90,7 +89,7 @@ public final class LiveState implements OutgoingCopy {
     @Override
     public Map<String, String> headers() {
         return Map.of("last_zxid", "0x" + Long.toHexString(tree.lastZxid()), "ensemble_id", decided.ensembleId().toString(),
-                "history", Objects.requireNonNullElse(decided.historyName(head.position().viewId()), "unknown"));
+                "view", ViewIdentity.of(decided).text());
     }
 
     @Override

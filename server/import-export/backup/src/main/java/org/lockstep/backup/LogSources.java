@@ -44,10 +44,8 @@ final class LogSources implements AutoCloseable {
     /** Null if a server of an older release has not named it. */
     private volatile @Nullable String ensembleId;
 
-    /** The history of the saved state, until a view has come that names it and the later ones. */
-    private volatile @Nullable String stateHistory;
-
-    private volatile @Nullable ViewRecord newestView;
+    /** Null until the next view, if a server of an older release has sent the state. */
+    private volatile @Nullable ViewIdentity newestView;
 
     private volatile int active;
     private int stateSource;
@@ -70,12 +68,11 @@ final class LogSources implements AutoCloseable {
     }
 
     /** Server number {@code source} is sending a state that stands at {@code from}. */
-    void begin(int source, Position from, @Nullable String ensemble, @Nullable String history) {
+    void begin(int source, Position from, @Nullable String ensemble, @Nullable ViewIdentity view) {
         stateSource = source;
         active = source;
         ensembleId = ensemble;
-        stateHistory = history;
-        newestView = null;
+        newestView = view;
         position = from;
         refusedSinceNanos = null;
         health.put(servers.get(source), Health.READY);
@@ -137,14 +134,20 @@ final class LogSources implements AutoCloseable {
         if (segment == null || !segment.range().after().equals(after)) {
             throw new IOException("the response was truncated, or is not the requested segment");
         }
-        for (ViewRecord view : segment.range().views()) { // servers of an older release ignore ensemble=
+        ViewIdentity known = newestView;
+        for (ViewRecord view : segment.range().views()) { // servers of an older release ignore ensemble= and view=
             String id = view.ensembleId().toString();
             if (ensembleId != null && !id.equals(ensembleId)) {
                 throw RefusedException.gone(server + " belongs to another ensemble than the backup");
             }
+            if (known != null && known.conflictsWith(view)) {
+                throw RefusedException.gone(
+                        server + " has another history than the backup, because disks were restored");
+            }
             ensembleId = id;
-            newestView = view;
+            known = ViewIdentity.of(view);
         }
+        newestView = known;
         return segment;
     }
 
@@ -161,10 +164,9 @@ final class LogSources implements AutoCloseable {
 
     private String parameters(Position after) {
         String ensemble = ensembleId;
-        ViewRecord view = newestView;
-        String history = view == null ? stateHistory : view.historyName(after.viewId());
+        ViewIdentity view = newestView;
         return "after=" + KeptOrder.text(after) + reader + (ensemble == null ? "" : "&ensemble=" + ensemble)
-                + (history == null ? "" : "&history=" + history);
+                + (view == null ? "" : "&view=" + view.text());
     }
 
     private void keepOnStandby(int number) {
