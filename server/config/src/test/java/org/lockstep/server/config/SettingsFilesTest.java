@@ -100,17 +100,14 @@ class SettingsFilesTest {
 
         ## Built-in limits
 
-        ClickHouse's requests have [their own](clickhouse.md#limits).
+        See also those on [replies](compatibility.md#capacity), [replays](compatibility.md#persistent-watches-after-a-reconnect),
+        [open files](monitoring.md#open-files) and [ClickHouse](clickhouse.md#limits).
 
         | resource | limit | when exceeded |
         |---|---|---|
         | Queued requests of one client | 1,024, or 4 MiB | Its socket is not read |
-        | Unsent watch events of one client | 64 MiB | It is disconnected |
         | A listing or a znode's data | 3% of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
         | Watches that `restart --keep-clients` passes on | About 2 million per GB of heap, and a quarter of what is left for one client | The other clients reconnect |
-        | Events of one replay | 50,000 | The oldest are [skipped](compatibility.md#persistent-watches-after-a-reconnect) |
-        | The response to a `multiRead` | 16 MiB, not counting streamed listings | MARSHALLINGERROR, logged |
-        | Open files | `ulimit -n`, less [a reserve](monitoring.md#open-files) | New clients are refused |
         | Concurrent streamed responses | 64 | Further ones wait |
         | Admin and `/metrics` connections | 200 | The longest idle one is closed, so health checks get through |
         | A server's in-flight writes of 16 KiB or more | 2 MiB; multis count four times | They queue, one per connection; other clients' smaller writes pass |
