@@ -45,11 +45,13 @@ class BrokenLinkSpareTest {
         assertFalse(outage.node(1).hasSpare());
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsAFlappingLinkThatIsTrusted() {
         assertFound(PlantedBug.FLAPPING_LINK_TRUSTED, seed -> flap(seed, PlantedBug.FLAPPING_LINK_TRUSTED));
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsAnUntriedLinkThatIsTrusted() {
         assertFound(PlantedBug.UNTRIED_LINK_TRUSTED, seed -> restart(seed, PlantedBug.UNTRIED_LINK_TRUSTED));

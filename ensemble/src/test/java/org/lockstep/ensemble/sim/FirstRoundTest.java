@@ -66,6 +66,7 @@ class FirstRoundTest {
     }
 
     @Tag("slow")
+    @Tag("planted")
     @Test
     void itFindsARestartedMemberThatAnswersInTheFirstRound() {
         PlantedCore planted = PlantedCore.with(PlantedBug.FIRST_ROUND_NOT_REFUSED);

@@ -116,6 +116,7 @@ class IdleTest {
     }
 
     @Tag("slow")
+    @Tag("planted")
     @Test
     void itFindsAMemberThatSleepsWhileASlotWaits() {
         PlantedCore.with(PlantedBug.SLEEPS_WHILE_SLOT_WAITS)
@@ -123,6 +124,7 @@ class IdleTest {
     }
 
     @Tag("slow")
+    @Tag("planted")
     @Test
     void itFindsAGrantThatIsCountedFromTheLastTick() {
         PlantedCore.with(PlantedBug.GRANT_COUNTED_FROM_TICK)

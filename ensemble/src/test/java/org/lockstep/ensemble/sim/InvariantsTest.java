@@ -66,6 +66,7 @@ class InvariantsTest {
     }
 
     @Tag("slow")
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void aPlantedBugTrips(Check check) {

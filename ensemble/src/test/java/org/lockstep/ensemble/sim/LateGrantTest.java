@@ -84,6 +84,7 @@ class LateGrantTest {
     }
 
     @Tag("slow")
+    @Tag("planted")
     @Test
     void itFindsAGrantToAMemberThatMissedAChangeOfVoters() {
         PlantedCore planted = PlantedCore.with(PlantedBug.GRANTS_TO_OUTDATED_MEMBER);
@@ -96,6 +97,7 @@ class LateGrantTest {
     }
 
     @Tag("slow")
+    @Tag("planted")
     @Test
     void itFindsAGrantAfterTheAcceptance() {
         PlantedCore planted = PlantedCore.with(PlantedBug.GRANTS_AFTER_ACCEPTANCE);

@@ -77,6 +77,7 @@ class LightWriteTest {
     }
 
     @Tag("slow")
+    @Tag("planted")
     @Test
     void itFindsASenderThatNeverReportsItsFsync() {
         plant("changed || slowDisks != 0", "changed")
@@ -84,6 +85,7 @@ class LightWriteTest {
     }
 
     @Tag("slow")
+    @Tag("planted")
     @Test
     void itFindsAReportThatWaitsForTheSlowestDisk() {
         plant(" && behindNanos < BEHIND_NANOS_MAX", "").assertFinds("writes are late", () -> writeBesideSlowDisk(1700));

@@ -60,6 +60,7 @@ class LivenessTest {
         pauseOnSlowDisks(PlantedBug.NONE);
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsADemotionThatDoesNotPay() {
         assertThrows(
@@ -148,6 +149,7 @@ class LivenessTest {
                 .forEach(seed -> assertDoesNotThrow(() -> run(seed, PlantedBug.NONE), "seed " + seed));
     }
 
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource(names = {"FIXED_DEADLINES", "SLOW_SPARE_REFUSED"})
     void randomLastingFaultsFind(PlantedBug bug) {

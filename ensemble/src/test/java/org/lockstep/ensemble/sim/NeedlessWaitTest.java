@@ -31,6 +31,7 @@ class NeedlessWaitTest {
         }
     }
 
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void onlyThePlantedBugWaits(Case scenario) {

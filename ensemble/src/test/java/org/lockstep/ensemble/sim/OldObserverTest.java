@@ -30,6 +30,7 @@ class OldObserverTest {
     }
 
     @Tag("slow")
+    @Tag("planted")
     @Test
     void theSimulatorFindsAFenceAfterADroppedFeed() {
         Path source = Path.of("src/main/java/org/lockstep/ensemble/codec/MessageTranslator.java");

@@ -40,6 +40,7 @@ class OrderlyStopTest {
                 .forEach(seed -> assertDoesNotThrow(() -> run(scenario, seed, PlantedBug.NONE), "seed " + seed));
     }
 
+    @Tag("planted")
     @ParameterizedTest
     @CsvSource({
         "MARK_OF_SHORTER_LOG_BELIEVED, LOG_LOSES_ITS_END",

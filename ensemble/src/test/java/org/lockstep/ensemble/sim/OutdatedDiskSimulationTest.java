@@ -30,6 +30,7 @@ class OutdatedDiskSimulationTest {
                 .forEach(seed -> assertDoesNotThrow(() -> run(seed, PlantedBug.NONE), "seed " + seed));
     }
 
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource(names = {"OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED"})
     void theSimulatorFinds(PlantedBug bug) {

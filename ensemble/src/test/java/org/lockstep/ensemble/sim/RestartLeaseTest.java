@@ -42,6 +42,7 @@ class RestartLeaseTest {
         requireWait(SharedSettings.LEVEL_MIN, TIMEOUT_NANOS * 8 / 10);
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsAVoterThatDoesNotWait() {
         PlantedCore planted =
@@ -49,6 +50,7 @@ class RestartLeaseTest {
         planted.assertFinds("may hold a lease", () -> new RestartLeaseTest().theyWaitForTheLongestLease());
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsAVoterThatOverlooksTheOldestRelease() {
         PlantedCore planted =

@@ -24,26 +24,33 @@ class RestoredDisksTest {
             "mixes two histories|overwrites the data of another history|after the restore are lost";
 
     private enum Bug {
-        HISTORIES_NOT_COMPARED(MIXED, edit("Lineage", "return remembers(viewId)", "return false")),
-        DROPPED_WRITES_OVERWRITTEN("overwrites", edit("Lineage", "if (isInRange", "if (false")),
-        FOLLOWED_VIEW_NOT_STORED(MIXED, edit("member/Lifecycle", "election.storeDecided();", "")),
+        HISTORIES_NOT_COMPARED(4, MIXED, edit("Lineage", "return remembers(viewId)", "return false")),
+        DROPPED_WRITES_OVERWRITTEN(61, "overwrites", edit("Lineage", "if (isInRange", "if (false")),
+        FOLLOWED_VIEW_NOT_STORED(22, MIXED, edit("member/Lifecycle", "election.storeDecided();", "")),
         ONE_SERVER_OUTVOTES(
+                4,
                 "gives up its data",
                 edit("context/Histories", "return others.size() >=", "return !others.isEmpty() || 0 >=")),
-        RIVALS_SHARE_HISTORY("share a history", edit("election/Acceptor", " && firstLivePromise == null", "")),
-        NEVER_RESTORES(STUCK, edit("election/RestartChoice", "? restore(problem)", "? waitForRecovery(problem)")),
+        RIVALS_SHARE_HISTORY(60, "share a history", edit("election/Acceptor", " && firstLivePromise == null", "")),
+        NEVER_RESTORES(21, STUCK, edit("election/RestartChoice", "? restore(problem)", "? waitForRecovery(problem)")),
         OLDEST_LOG_CHOSEN(
+                21,
                 STUCK + "|earliest copy",
                 edit("election/NewestDisk", ".max()", ".min()"),
                 edit("election/NewestDisk", "!isNewer", "log != null")),
         MISSING_VOTER_NOT_AWAITED(
+                7,
                 "without the report",
                 edit("election/RestartChoice", "missingIds().isEmpty() ? restore(", "true ? restore("));
+
+        /** Where the search starts. It wraps around, so an outdated value only costs time. */
+        final long firstSeed;
 
         final String violation;
         final List<SourceEdit> edits;
 
-        Bug(String violation, SourceEdit... edits) {
+        Bug(long firstSeed, String violation, SourceEdit... edits) {
+            this.firstSeed = firstSeed;
             this.violation = violation;
             this.edits = List.of(edits);
         }
@@ -61,17 +68,20 @@ class RestoredDisksTest {
     }
 
     @Tag("slow")
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(Bug bug) {
         Pattern violation = Pattern.compile(bug.violation);
         new PlantedCore(bug.edits).run(() -> {
-            long seed = LongStream.rangeClosed(1, SEARCH_SEEDS)
+            long seed = LongStream.range(0, SEARCH_SEEDS)
+                    .map(i -> (bug.firstSeed - 1 + i) % SEARCH_SEEDS + 1)
                     .filter(next ->
                             failure(next).filter(violation.asPredicate()).isPresent())
                     .findFirst()
                     .orElse(0);
             assertTrue(seed > 0, "no seed ends in: " + violation);
+            System.out.println(bug + ", seed " + seed);
         });
     }
 

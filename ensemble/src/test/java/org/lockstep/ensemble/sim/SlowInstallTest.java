@@ -20,6 +20,7 @@ class SlowInstallTest {
         LongStream.rangeClosed(1, SEEDS).forEach(SlowInstallTest::run);
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsAStandbyThatDoesNotWait() {
         PlantedCore planted =

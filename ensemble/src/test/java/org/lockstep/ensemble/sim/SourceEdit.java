@@ -22,6 +22,9 @@ import javax.tools.ToolProvider;
  * @param original text that occurs once in the file
  */
 public record SourceEdit(Path file, String original, String replacement) {
+    /** Stays open, so that the jars are indexed only once. */
+    private static JavaFileManager classPath;
+
     /** The sources of a package such as {@code replica}, as seen from a module at the top of the repository. */
     public static Path sourcesOf(String topPackage) {
         String module = switch (topPackage) {
@@ -36,7 +39,7 @@ public record SourceEdit(Path file, String original, String replacement) {
     }
 
     /** Compiles the edited files, and returns their classes by name. */
-    public static Map<String, byte[]> compile(List<SourceEdit> edits) throws IOException {
+    public static synchronized Map<String, byte[]> compile(List<SourceEdit> edits) throws IOException {
         Map<Path, String> sources = new HashMap<>();
         for (SourceEdit edit : edits) {
             sources.put(edit.file, edit.applyTo(sources.getOrDefault(edit.file, Files.readString(edit.file))));
@@ -49,12 +52,24 @@ public record SourceEdit(Path file, String original, String replacement) {
                 .map(source -> unit(source.getKey(), source.getValue()))
                 .toList();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        try (JavaFileManager files = writingTo(classes, compiler.getStandardFileManager(null, null, null))) {
-            List<String> options =
-                    List.of("--release", "17", "-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"));
-            if (!compiler.getTask(null, files, null, options, null, units).call()) {
-                throw new IllegalStateException(sources.keySet() + " do not compile with the fault planted");
-            }
+        if (classPath == null) {
+            classPath = compiler.getStandardFileManager(null, null, null);
+        }
+        // With --release, a newer JDK would index its archive of old APIs for every call.
+        List<String> options = List.of(
+                "-source",
+                "17",
+                "-target",
+                "17",
+                "-proc:none",
+                "-nowarn",
+                "-Xlint:-options",
+                "-XDstringConcat=inline",
+                "-cp",
+                System.getProperty("java.class.path"));
+        if (!compiler.getTask(null, writingTo(classes, classPath), null, options, null, units)
+                .call()) {
+            throw new IllegalStateException(sources.keySet() + " do not compile with the fault planted");
         }
         return classes;
     }

@@ -32,6 +32,7 @@ class SpareSimulationTest {
                 .forEach(seed -> assertDoesNotThrow(() -> run(seed, PlantedBug.NONE), "seed " + seed));
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsASpareThatIsFarBehind() {
         PlantedCore.with(PlantedBug.LAGGING_SPARE_COUNTED)

@@ -27,6 +27,7 @@ class StandbyRecoveryTest {
                 .forEach(seed -> assertDoesNotThrow(() -> run(seed, PlantedBug.NONE), "seed " + seed));
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsACutThatIgnoresTheStandby() {
         PlantedCore.with(PlantedBug.CUT_IGNORES_STANDBY)
@@ -39,6 +40,7 @@ class StandbyRecoveryTest {
         returnWhileStaging(PlantedBug.NONE, restarts);
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsACutThatIgnoresTheReturnedMember() {
         PlantedCore.with(PlantedBug.CUT_IGNORES_RETURN)
@@ -70,6 +72,7 @@ class StandbyRecoveryTest {
         returnWhileAccepting(PlantedBug.NONE);
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsASourceThatPassesItsCut() {
         PlantedCore.with(PlantedBug.SOURCE_PASSES_CUT)

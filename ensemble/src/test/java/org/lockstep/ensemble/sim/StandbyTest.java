@@ -156,6 +156,7 @@ class StandbyTest {
         assertEquals(List.of(1, 2), outage.members());
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsDemotionsThatGainNothing() {
         PlantedCore.with(PlantedBug.DEMOTIONS_ALWAYS_GAIN).run(() -> {

@@ -95,6 +95,7 @@ class DiskSpaceTest {
         assertTrue(znodes >= 50_000, "only " + znodes + " znodes fit");
     }
 
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void aPlantedFaultIsFound(Fault fault) throws Exception {

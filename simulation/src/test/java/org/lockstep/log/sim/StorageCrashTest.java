@@ -32,6 +32,8 @@ class StorageCrashTest {
             Map.entry(PlantedStorageFault.DELTAS_DROPPED_EARLY_ON_A_SHORT_DISK, 75L),
             Map.entry(PlantedStorageFault.VIEW_STAGED_BEFORE_ITS_SLOTS, 24L),
             Map.entry(PlantedStorageFault.COPY_KEEPS_A_LOST_SLOT, 23L),
+            Map.entry(PlantedStorageFault.PROPOSALS_WITH_DIFFERENT_BASES_SHARE_SLOTS, 12L),
+            Map.entry(PlantedStorageFault.RECEIVED_TABLES_DELETED_AS_LEFTOVERS, 8L),
             Map.entry(PlantedStorageFault.MARK_OF_AN_EARLIER_VIEW_COUNTS, 17L),
             Map.entry(PlantedStorageFault.MANIFEST_RENAMED_BEFORE_NEW_NAMES_ARE_DURABLE, 153L),
             Map.entry(PlantedStorageFault.COMBINED_RUN_LOSES_DELETIONS, 203L),
@@ -55,6 +57,7 @@ class StorageCrashTest {
     }
 
     @Tag("slow")
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void aPlantedFaultIsFound(PlantedStorageFault fault) throws Exception {

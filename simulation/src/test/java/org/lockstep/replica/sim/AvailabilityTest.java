@@ -46,7 +46,7 @@ class AvailabilityTest {
                 "expires \\d+ ms after an answer",
                 176),
         CUT_COUNTS_THE_STANDBY(
-                Mode.STANDBY_POWER_LOSS, PlantedBug.CUT_IGNORES_STANDBY.edits(), "which the standby had applied", 2),
+                Mode.STANDBY_POWER_LOSS, PlantedBug.CUT_IGNORES_STANDBY.edits(), "which the standby had applied", 6),
         WRITERS_ARE_SLOWED(
                 Mode.RETURNING_VOTER,
                 "server/replica/src/main/java/org/lockstep/replica/intake/RequestIntake",
@@ -88,6 +88,7 @@ class AvailabilityTest {
         assertDoesNotThrow(() -> ReturningVoter.run(1, true));
     }
 
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void theSimulatorFindsTheLossOf(Removed safeguard) throws Exception {

@@ -75,6 +75,7 @@ class ColdCacheSimulationTest {
         SoleVoter.runWithColdCaches(1);
     }
 
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(Fault fault) throws Exception {

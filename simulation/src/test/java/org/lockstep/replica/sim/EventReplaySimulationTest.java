@@ -58,6 +58,7 @@ class EventReplaySimulationTest {
         assertTrue(resumptions > 20 * seeds && transfers > seeds / 4);
     }
 
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(Fault fault) throws Exception {

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An error in the run must not be taken for a detected fault, even if any violation would be accepted. */
 @Tag("slow")
 class FaultSearchTest {
+    @Tag("planted")
     @ParameterizedTest
     @ValueSource(classes = {NoClassDefFoundError.class, UnsupportedOperationException.class})
     void anErrorFailsTheSearch(Class<?> error) {

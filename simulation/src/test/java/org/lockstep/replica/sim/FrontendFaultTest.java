@@ -45,6 +45,7 @@ class FrontendFaultTest {
         }
     }
 
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(Fault fault) throws Exception {

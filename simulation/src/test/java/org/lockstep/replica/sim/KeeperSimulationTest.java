@@ -28,7 +28,7 @@ class KeeperSimulationTest {
                 "return writes.touchesSubtrees();",
                 "return false;",
                 "is still there",
-                1),
+                2),
         MULTI_READ_WAITS_ONLY_FOR_ITS_FIRST_PART(
                 Mode.KEEPER,
                 "state",
@@ -36,7 +36,7 @@ class KeeperSimulationTest {
                 "while (part.decodePart(in)) {",
                 "if (part.decodePart(in)) {",
                 "sees a part of",
-                3),
+                6),
         SOLE_VOTER_IGNORES_ITS_OBSERVER(
                 Mode.SOLE_VOTER,
                 "replica",
@@ -113,6 +113,7 @@ class KeeperSimulationTest {
         SoleVoter.run(1);
     }
 
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(Fault fault) throws Exception {

@@ -65,6 +65,7 @@ class MembershipSimulationTest {
         }
     }
 
+    @Tag("planted")
     @Test
     void findsAStandbyThatIsNotAdmittedWhenAllMembersAreToLeave() throws Exception {
         new FaultSearch(

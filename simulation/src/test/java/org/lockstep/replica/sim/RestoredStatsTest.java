@@ -19,6 +19,7 @@ class RestoredStatsTest {
         RestoredStats.run(number);
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsACheckpointWithoutTheSkippedEpochs() throws Exception {
         new FaultSearch(Mode.RESTORED_STATS, STATE, "tables/Meta", " && migration.viewOffset() == 0", "")

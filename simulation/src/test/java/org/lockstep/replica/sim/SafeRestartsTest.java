@@ -52,6 +52,7 @@ class SafeRestartsTest {
         }
     }
 
+    @Tag("planted")
     @Test
     void findsAnApprovalThatOutlastsAFailure() throws Exception {
         new FaultSearch(
@@ -63,6 +64,7 @@ class SafeRestartsTest {
                 .assertDetected("while server 3 is dead", 1);
     }
 
+    @Tag("planted")
     @Test
     void findsAServerThatUsesTheGrantOfAnother() throws Exception {
         new FaultSearch(

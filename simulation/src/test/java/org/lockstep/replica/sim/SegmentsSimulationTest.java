@@ -21,6 +21,7 @@ class SegmentsSimulationTest {
         assertTrue(answered > 100 * SEEDS, answered + " requests were answered");
     }
 
+    @Tag("planted")
     @Test
     void aSegmentThatIsNeverFsyncedIsDetected() throws Exception {
         new FaultSearch(

@@ -73,6 +73,7 @@ class SessionOutagesTest {
     }
 
     /** The test above runs the same seeds without the fault. */
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(Fault fault) throws Exception {

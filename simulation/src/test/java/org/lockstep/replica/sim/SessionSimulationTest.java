@@ -80,6 +80,7 @@ class SessionSimulationTest {
         }
     }
 
+    @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(Fault fault) throws Exception {

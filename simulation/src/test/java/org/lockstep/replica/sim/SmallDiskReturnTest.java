@@ -34,6 +34,7 @@ class SmallDiskReturnTest {
         SmallDiskReturn.besideAnOlderRelease(1);
     }
 
+    @Tag("planted")
     @Test
     void theSimulatorFindsAStateThatIsDeletedWithoutAMajority() throws Exception {
         Path directory = SourceEdit.sourcesOf("replica");
