@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 import javax.security.auth.login.Configuration;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.compat.servers.StartProgress;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * restarted, but not killed or frozen, and has neither an admin server nor a heap limit. Its log file gets what a
  * process would print: log lines, leaked buffers and uncaught exceptions.
  */
-public final class InProcessServer extends Process {
+public final class InProcessServer extends Process implements StartProgress {
     private static final Pattern SETTING_FLAG = Pattern.compile("-D(?:zookeeper\\.|(?=jute\\.|znode\\.))(.+?)=(.*)");
     private static final String JAAS = "java.security.auth.login.config";
     private static final Logger LOCKSTEP = (Logger) LoggerFactory.getLogger("org.lockstep");
@@ -55,6 +56,8 @@ public final class InProcessServer extends Process {
             }
         }
     };
+
+    private volatile boolean isStartComplete;
 
     private InProcessServer(Path file, Path logFile, List<String> jvmFlags) throws IOException {
         for (String flag : jvmFlags) {
@@ -97,6 +100,7 @@ public final class InProcessServer extends Process {
             ServerConfig config = ServerConfig.isolated(zooCfg);
             config.warnings().forEach(LOCKSTEP::warn);
             LockstepServer server = LockstepServer.start(config, this::fail);
+            isStartComplete = true;
             exitCode.join();
             server.close();
         } catch (Exception e) {
@@ -156,6 +160,11 @@ public final class InProcessServer extends Process {
             System.getProperties().compute(JAAS, (key, before) -> file);
             Configuration.setConfiguration(null); // the JDK caches the file's content
         }
+    }
+
+    @Override
+    public boolean isStartComplete() {
+        return isStartComplete;
     }
 
     @Override
