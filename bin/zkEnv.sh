@@ -196,8 +196,8 @@ find_archive() {
     for jar in "$SERVER_LIB"/{,lib/}*.jar "$CLI_JAR"; do
         [[ ! $jar -nt $ARCHIVE ]] || return 1
     done
+    [[ -r $ARCHIVE.sum && $(<"$ARCHIVE.sum") == "$(archive_checksums)" ]] || return 1
     if [[ $ARCHIVE == *.aot ]]; then
-        [[ -r $ARCHIVE.sum && $(<"$ARCHIVE.sum") == "$(aot_checksums)" ]] || return 1
         ARCHIVE_FLAGS+=("-XX:AOTCache=$ARCHIVE" '-Xlog:aot*=off,cds*=off,class+path=off')
     else
         ARCHIVE_FLAGS+=("-XX:SharedArchiveFile=$ARCHIVE" -Xshare:auto '-Xlog:cds*=off,class+path=off')
@@ -210,13 +210,14 @@ name_archive() {
     if [[ $1 == server ]] && ((JAVA_MAJOR >= 25)); then ARCHIVE+=.aot; else ARCHIVE+=.jsa; fi
 }
 
-# Prints the checksums and paths of the AOT cache and of what it was made from. The JVM can crash on a damaged cache. Before 25.0.4
-# it also overlooks changed jars (JDK-8377932), and would run the old classes after an upgrade.
-aot_checksums() {
+# Prints the checksum of ARCHIVE, because the JVM can crash on a damaged one. From JDK 25 on, adds those of the files it was made
+# from: before 25.0.4, that JVM overlooks changed jars (JDK-8377932), and would run the old classes after an upgrade.
+archive_checksums() {
     local program=cksum
     command -v cksum >/dev/null || program=md5sum
-    "$program" "$ARCHIVE" "$(real_path "$JAVA")" "$SERVER_LIB"/{,lib/}*.jar 2>/dev/null || :
-}
+    "$program" <"$ARCHIVE"
+    ((JAVA_MAJOR < 25)) || "$program" "$(real_path "$JAVA")" "$SERVER_LIB"/{,lib/}*.jar "$CLI_JAR" || :
+} 2>/dev/null
 
 # build NAME MAVEN_ARGUMENT...: builds a part of the source tree that is not built yet.
 build() {

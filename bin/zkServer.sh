@@ -209,27 +209,30 @@ unpack_native_libraries() {
 
 # Writes the class archives of the server and of the scripts' helpers, in a training run on a directory that is thrown away.
 # Without them everything works, but starts more slowly.
-make_archives() (
+make_archives() {
     [[ -w $SERVER_LIB && -z ${LOCKSTEP_SERVER_JAR:-}${LOCKSTEP_CLI_CLASSPATH:-} ]] || return 0
     ! { find_archive server && find_archive tools; } || return 0
     unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS NOTIFY_SOCKET
     # They are renamed within one file system, so a concurrent start never maps half a file.
     new=$(mktemp -d "$SERVER_LIB/.prepare.XXXXXX") || return 0
     dir=$(mktemp -d "${TMPDIR:-/tmp}/lockstep.XXXXXX" 2>/dev/null) || dir=$new
-    trap 'wait; rm -rf "$new" "$dir"' EXIT
+    # Background jobs ignore Ctrl-C.
+    trap '{ kill -KILL $(jobs -p); wait; } 2>/dev/null; rm -rf "$new" "$dir"' EXIT
+    trap 'exit 1' HUP INT TERM
+    jvm=("$JAVA" "${OPENS[@]}" -Xmx512m -XX:-UsePerfData)
     name_archive server
     if [[ $ARCHIVE == *.aot ]]; then
         # Adapters are machine code, which can crash an image that runs on another CPU than it was built on.
-        recording=("-XX:AOTCacheOutput=$new/server" -XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
+        jvm+=("-XX:AOTConfiguration=$new/recording" -XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
         # The jar's manifest names the others. With lib/*, the cache would depend on the order in which the directory lists them.
-        recording+=(-cp "$SERVER_JAR")
+        jvm+=(-cp "$SERVER_JAR")
+        recording=(-XX:AOTMode=record)
         load_seconds=$TRAINING_SECONDS
     else
         recording=("-XX:ArchiveClassesAtExit=$new/server" -XX:TieredStopAtLevel=1 -cp "$SERVER_CLASSPATH")
         load_seconds=0
     fi
-    "$JAVA" "${OPENS[@]}" -Xmx512m -XX:-UsePerfData "${recording[@]}" \
-        "-Djava.io.tmpdir=$dir" "-Dlogback.configurationFile=$LOCKSTEP_HOME/conf/logback.xml" \
+    "${jvm[@]}" "${recording[@]}" "-Djava.io.tmpdir=$dir" "-Dlogback.configurationFile=$LOCKSTEP_HOME/conf/logback.xml" \
         org.lockstep.server.TrainingRun "$dir" "$load_seconds" &>"$dir/out" &
     trainer=$!
     until [[ -s $dir/zoo.cfg ]] || has_ended "$trainer"; do sleep 0.1; done
@@ -240,18 +243,27 @@ make_archives() (
         org.lockstep.cli.local.StartWait "$dir/zoo.cfg" "$trainer" &>/dev/null; then
         install_archive "$new" tools
     fi
-    if ! wait "$trainer" || ! install_archive "$new" server; then
-        echo "No class archive was written, so the server will start more slowly." >&2
+    if ! { wait "$trainer" && assemble_cache "$new" "${jvm[@]}" &>"$dir/out" && install_archive "$new" server; }; then
+        tail -n 3 "$dir/out" >&2
+        echo "No class archive was written, so the server will start more slowly. Run prepare again with 600 MB of free memory," \
+            "and 150 MB of free space in both $SERVER_LIB and ${dir%/*}." >&2
     fi
-)
+}
+
+# assemble_cache DIRECTORY JAVA FLAG...: turns the recording there, if any, into an AOT cache. With -XX:AOTCacheOutput, the training
+# JVM would start this one itself, but it would hold on to its memory meanwhile, and report success for half a cache.
+assemble_cache() {
+    [[ -f $1/recording ]] || return 0
+    "${@:2}" -XX:AOTMode=create "-XX:AOTCache=$1/server" &
+    wait $!
+}
 
 # install_archive DIRECTORY server|tools
 install_archive() {
     name_archive "$2"
     # An archive that a power failure has cut short would crash the JVM at every start.
     [[ -f $1/$2 ]] && sync "$1/$2" && chmod 444 "$1/$2" && mv -f "$1/$2" "$ARCHIVE" || return 1
-    [[ $ARCHIVE == *.aot ]] || return 0
-    aot_checksums >"$1/sum" && chmod 444 "$1/sum" && mv -f "$1/sum" "$ARCHIVE.sum"
+    archive_checksums >"$1/sum" && chmod 444 "$1/sum" && mv -f "$1/sum" "$ARCHIVE.sum"
 }
 
 # On a full disk the file stays empty until the server has released the space of lockstep.reserve.

@@ -1,0 +1,86 @@
+package org.lockstep.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The class archives and the AOT cache that {@code zkServer.sh prepare} writes into an installation. */
+@Tag("slow")
+class PrepareTest {
+    @TempDir
+    private Path home;
+
+    @Test
+    void damagedArchivesAreIgnored() throws Exception {
+        String script = install();
+        Commands.succeed(List.of(script, "prepare"));
+        String archiveName = "/lib/lockstep-server-";
+        assertTrue(Commands.succeed(List.of(script, "print-cmd")).contains(archiveName));
+
+        List<Path> archives = find("lib/.*\\.(jsa|aot)");
+        assertEquals(2, archives.size(), archives.toString());
+        for (Path archive : archives) {
+            byte[] bytes = Files.readAllBytes(archive);
+            Arrays.fill(bytes, bytes.length / 4, bytes.length / 2, (byte) 0);
+            Files.delete(archive);
+            Files.write(archive, bytes);
+        }
+        assertFalse(Commands.succeed(List.of(script, "print-cmd")).contains(archiveName));
+        // This command reads zoo.cfg in a JVM that would use the tools' archive.
+        assertTrue(Commands.succeed(List.of(script, "stop")).contains("no zookeeper to stop"));
+    }
+
+    @Test
+    @Timeout(300)
+    void anInterruptedRunLeavesNoProcessOrScratchFile() throws Exception {
+        Process prepare = new ProcessBuilder("env", "TMPDIR=" + home, install(), "prepare").start();
+        List<ProcessHandle> trainers = List.of();
+        while (trainers.isEmpty()) {
+            assertTrue(prepare.isAlive(), "the training has not started");
+            Thread.sleep(20);
+            trainers = prepare.descendants()
+                    .filter(child -> child.info().commandLine().orElse("").contains("TrainingRun"))
+                    .toList();
+        }
+        prepare.toHandle().destroy();
+        prepare.waitFor();
+        assertFalse(trainers.get(0).isAlive(), "the training goes on");
+        assertEquals(List.of(), find("lockstep\\..*|lib/\\.prepare.*"));
+    }
+
+    /** Needs root. */
+    @Test
+    @Tag("release")
+    void theSystemdServiceRunsFromTheAotCache() throws Exception {
+        String findJdk = Commands.changeDirectory(Build.ROOT) + " && . .ci/common.sh && jdk_home 25";
+        Path jdk = Path.of(Commands.succeed(List.of("bash", "-c", findJdk)).strip());
+        String output = Commands.underSystemd(
+                "debian-aot.sh", Build.DEB, Build.DIST.resolve("target/test-classes"), jdk.toRealPath());
+        assertTrue(output.contains("== nothing is left"), output);
+    }
+
+    /** Unpacks the tarball, and returns the path of its zkServer.sh. */
+    private String install() throws Exception {
+        Commands.succeed(
+                List.of("tar", "-xf", Build.TARBALL.toString(), "--strip-components=1", "-C", home.toString()));
+        return home.resolve("bin/zkServer.sh").toString();
+    }
+
+    private List<Path> find(String pattern) throws IOException {
+        try (Stream<Path> files = Files.walk(home)) {
+            return files.filter(file -> home.relativize(file).toString().matches(pattern))
+                    .toList();
+        }
+    }
+}
