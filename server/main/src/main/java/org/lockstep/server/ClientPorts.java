@@ -72,15 +72,16 @@ final class ClientPorts implements AutoCloseable {
     }
 
     private void listen(ServerConfig config) throws IOException {
+        // Scripts and probes take an answer on the plain port to mean that the server is up, so that port opens last.
+        if (config.secureBindAddress() != null) {
+            secure = door.listen(config.secureBindAddress(), io, tls, config.handshakeTimeoutMillis(), false);
+        }
         if (config.portUnification() && config.bindAddress() == null) {
             LOG.warn("client.portUnification has no effect without clientPort: secureClientPort accepts only TLS");
         } else if (config.portUnification()) {
             plain = door.listen(config.bindAddress(), io, tls, config.handshakeTimeoutMillis(), true);
         } else if (config.bindAddress() != null) {
             plain = config.ioThreads() == 1 ? door.listen(config.bindAddress()) : door.listen(config.bindAddress(), io);
-        }
-        if (config.secureBindAddress() != null) {
-            secure = door.listen(config.secureBindAddress(), io, tls, config.handshakeTimeoutMillis(), false);
         }
         if (tls != null) {
             io.next().scheduleWithFixedDelay(tls.keys()::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
