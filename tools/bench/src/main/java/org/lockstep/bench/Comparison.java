@@ -101,7 +101,7 @@ final class Comparison {
             Capacity.run(runner);
         }
         if (runner.isSelected(Contest.SATURATED)) {
-            Throughput.runShared(runner, Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_SET_DURABLE);
+            Throughput.runShared(runner, Contest.ENSEMBLE_MIX, Contest.ENSEMBLE_SET_DURABLE, Contest.ENSEMBLE_CREATE_DURABLE);
         }
         if (durable) {
             boolean heap = runner.isSelected(Contest.HEAP);

@@ -66,7 +66,7 @@ class ComparisonTest {
     /** Lockstep's script needs the packaged server and tools, which this module's tests cannot rely on. */
     @Test
     void aSmallInstallationIsMeasured() throws Exception {
-        String arguments = "--sides apache --only small --scale 0.01 --phases all=0,rate-200=2,idle=1,sessions=1";
+        String arguments = "--sides apache --only small --scale 0.01 --phases all=0,rate-200=2,idle=1,sessions=1,saturate=0.5";
         String output = ShortComparison.run(directory, arguments).output();
         for (String title : List.of(
                 "start until all three serve (s)",
@@ -74,6 +74,7 @@ class ComparisonTest {
                 "200 requests a second: p50 of writes (ms)",
                 "200 requests a second: wake-ups of all servers (per write)",
                 "200 requests a second: TCP segments between servers (per write)",
+                "warm, 200 requests a second: p50 of writes (ms)",
                 "idle: CPU (millicores)",
                 "idle: wake-ups (per second)",
                 "10 idle sessions: private memory (MiB)")) {

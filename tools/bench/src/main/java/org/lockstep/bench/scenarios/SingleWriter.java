@@ -20,6 +20,7 @@ import org.lockstep.bench.servers.ComparisonOptions;
 @NullMarked
 public final class SingleWriter {
     public static final String COLD = "after the start";
+    public static final String WARM = "warm";
 
     private static final int BUSY_LOOPS = 2;
     private static final double WINDOW_SECONDS = 2;
@@ -37,7 +38,7 @@ public final class SingleWriter {
     public static void warm(Service service) throws IOException {
         ComparisonOptions options = service.contender().options();
         double windowSeconds = Math.min(WINDOW_SECONDS, options.seconds());
-        measure(service.contender(), service.addresses(), "warm", options.rounds(), windowSeconds);
+        measure(service.contender(), service.addresses(), WARM, options.rounds(), windowSeconds);
     }
 
     /** The writer moves to the next server for each pair of windows. */

@@ -34,8 +34,10 @@ public final class SmallInstallation {
     private static final int ZNODES = 5000;
     private static final int SESSIONS = 1000;
     private static final int RATE = 200;
+    private static final int READ_PERCENT = 50;
     private static final int DEPTH = 1000;
     private static final double LIMIT_CORES = 0.25;
+    private static final String LIGHT_LOAD = RATE + " requests a second: ";
     private static final String MILLICORES = "millicores";
     private static final String PER_WRITE = "per write";
 
@@ -59,7 +61,7 @@ public final class SmallInstallation {
             try (ScriptedEnsemble ensemble = installation.prepare(SERVERS, "start")) {
                 contender.add(START, "s", ensemble.start());
                 installation.createZnodes(ensemble);
-                installation.lightLoad(ensemble, installation.seconds(Phase.LIMITED_200));
+                installation.lightLoad(ensemble, LIGHT_LOAD, installation.seconds(Phase.LIMITED_200));
             }
         }
     }
@@ -76,19 +78,37 @@ public final class SmallInstallation {
                     createZnodes(ensemble);
                 }
                 if (writes) {
-                    double window = seconds(Phase.WRITER) / (2 * SERVERS);
-                    SingleWriter.measure(contender, ensemble.addresses(), SingleWriter.COLD, SERVERS, window);
+                    singleWriter(ensemble, SingleWriter.COLD);
                 }
                 if (start == starts) {
-                    lightLoad(ensemble, seconds(Phase.RATE_200));
+                    lightLoad(ensemble, LIGHT_LOAD, seconds(Phase.RATE_200));
                     idle(ensemble, IDLE, Phase.IDLE);
                     idleSessions(ensemble);
+                    repeatWhenWarm(ensemble);
                 }
             }
         }
     }
 
-    private void lightLoad(ScriptedEnsemble ensemble, double seconds) throws IOException {
+    private void repeatWhenWarm(ScriptedEnsemble ensemble) throws IOException {
+        if (seconds(Phase.SATURATE) == 0) {
+            return;
+        }
+        Bench.run(BenchOptions.of(ensemble.addresses(), Op.MIX)
+                .withReadPercent(READ_PERCENT)
+                .withTimes(seconds(Phase.SATURATE), 0));
+        lightLoad(ensemble, SingleWriter.WARM + ", " + LIGHT_LOAD, seconds(Phase.RATE_200));
+        singleWriter(ensemble, SingleWriter.WARM);
+    }
+
+    private void singleWriter(ScriptedEnsemble ensemble, String label) throws IOException {
+        double window = seconds(Phase.WRITER) / (2 * SERVERS);
+        if (window > 0) {
+            SingleWriter.measure(contender, ensemble.addresses(), label, SERVERS, window);
+        }
+    }
+
+    private void lightLoad(ScriptedEnsemble ensemble, String label, double seconds) throws IOException {
         if (seconds == 0) {
             return;
         }
@@ -97,7 +117,6 @@ public final class SmallInstallation {
         PeerSegments segments = countSegments(ensemble);
         CpuUsage usage = new CpuUsage(ensemble.pids());
         Bench.runPrepared(load, meter);
-        String label = RATE + " requests a second: ";
         contender.add(label + "CPU", MILLICORES, usage.millicores());
         contender.add(label + "p50 of reads", "ms", meter.medianGetMillis());
         contender.add(label + "p50 of writes", "ms", meter.medianSetMillis());
@@ -180,7 +199,7 @@ public final class SmallInstallation {
         return BenchOptions.of(ensemble.addresses(), Op.MIX)
                 .withKeys(contender.options().scenarios().scaled(ZNODES), BenchOptions.VALUE_BYTES)
                 .withShape(SERVERS, DEPTH)
-                .withReadPercent(50)
+                .withReadPercent(READ_PERCENT)
                 .withRate(RATE);
     }
 
