@@ -95,7 +95,7 @@
     <!-- Servers in tests live for seconds. They skip the optimizing compiler. Older releases need the flag for Netty's events. -->
     <servers.flags>-XX:TieredStopAtLevel=1,-Dio.netty.jfr.enabled=false,-Dio.netty.leakDetection.targetRecords=0</servers.flags>
     <!-- For tests that start servers as processes. Only they read the reports of leaks. -->
-    <test.processArgs>${test.jvmArgs} ${test.leaks} -Dservers.settleSeconds=30 -Dservers.fastStart=${project.build.directory}/fast-start -Dservers.jvmFlags=${servers.flags}</test.processArgs>
+    <test.processArgs>${test.jvmArgs} ${test.leaks} -Dservers.fastStart=${project.build.directory}/fast-start -Dservers.jvmFlags=${servers.flags}</test.processArgs>
   </properties>
 
   <dependencyManagement>

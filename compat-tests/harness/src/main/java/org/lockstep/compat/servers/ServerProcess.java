@@ -30,14 +30,10 @@ public abstract class ServerProcess implements AutoCloseable {
     private static final int PROBE_TIMEOUT_MILLIS = 2000;
     private static final int PROBE_PAUSE_MILLIS = 20;
     private static final int LOG_TAIL_CHARS = 4000;
-    /** How long to wait for {@link StartProgress}. Only tests set this, because benchmarks time a start until it serves. */
-    private static final int SETTLE_SECONDS = Integer.getInteger("servers.settleSeconds", 0);
 
     private final ServerOptions options;
     private final Thread cleanup = new Thread(this::destroy, "server-cleanup");
     private Process process;
-    /** Null if there is nothing more to wait for. */
-    private volatile StartProgress progress;
 
     protected ServerProcess(ServerOptions options) {
         this.options = options;
@@ -146,7 +142,6 @@ public abstract class ServerProcess implements AutoCloseable {
         }
         if (options.launcher() != null && this instanceof LockstepProcess) {
             process = options.launcher().launch(writeConfig(), logFile());
-            progress = process instanceof StartProgress embedded ? embedded : null;
             return;
         }
         ProcessBuilder builder = new ProcessBuilder(commandLine(writeConfig(), writeLogback()));
@@ -154,16 +149,14 @@ public abstract class ServerProcess implements AutoCloseable {
         builder.directory(options.directory().toFile());
         builder.redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()));
-        long logOffset = logFile().toFile().length();
         process = builder.start();
-        progress = this instanceof LockstepProcess ? StartProgress.of(process.pid(), logFile(), logOffset) : null;
         process.getOutputStream().close();
     }
 
-    /** Returns when {@code srvr} names a mode, which a server does only once it serves. Tests also wait for {@link StartProgress}. */
+    /** Returns when {@code srvr} names a mode, which a server does only once it serves. */
     public final void awaitServing(Duration timeout) throws IOException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        while (!isServing()) {
+        while (!isServing() || (process instanceof StartProgress embedded && !embedded.isStartComplete())) {
             if (!isAlive()) {
                 throw new IOException(describe("ended before it served"));
             }
@@ -172,17 +165,6 @@ public abstract class ServerProcess implements AutoCloseable {
             }
             pause();
         }
-        awaitRestOfStart();
-    }
-
-    /** A timeout is no failure, because a test may be holding up the start on purpose. */
-    private void awaitRestOfStart() throws IOException {
-        StartProgress awaited = progress;
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLE_SECONDS);
-        while (awaited != null && System.nanoTime() < deadlineNanos && isAlive() && !awaited.isStartComplete()) {
-            pause();
-        }
-        progress = null;
     }
 
     /** True when the server answers {@code srvr} as one that serves clients. */
