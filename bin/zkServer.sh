@@ -141,6 +141,10 @@ find_tuning() {
     ((JAVA_MAJOR > 26)) || TUNING+=(-XX:+AlwaysActAsServerClassMachine)
     # The heap starts small and grows with the load. Unlike -Xms, this suits any -Xmx.
     [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *InitialRAM* ]] || TUNING+=(-XX:InitialRAMPercentage=0)
+    # A member that is still compiling delays everybody's writes. Less inlining halves the optimizing compiler's work.
+    if grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$CFG"; then
+        TUNING+=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=7)
+    fi
     # By default, an idle JVM wakes up 24 times a second to update jstat's counters and to look for unused monitors.
     TUNING+=(-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=1000)
     ((JAVA_MAJOR >= 25)) || TUNING+=(-XX:PerfDataSamplingInterval=1000)

@@ -37,6 +37,15 @@ class StartFlagsTest {
     }
 
     @Test
+    void onlyAnEnsembleGetsLessInlining() throws Exception {
+        Path ensemble = Files.writeString(directory.resolve("ensemble.cfg"), "server.1=127.0.0.1:2888:3888\n");
+        String flags = "-XX:+PrintCommandLineFlags -version";
+        String said = run(flags, "bash", SCRIPT.toString(), "start-foreground", ensemble.toString());
+        assertTrue(said.contains("-XX:FreqInlineSize="), said);
+        assertFalse(start(flags).contains("Inline"));
+    }
+
+    @Test
     void theUsersCollectorHeapAndArchiveDoNotCollideWithOurs() throws Exception {
         String said = start("-XX:+UseParallelGC -Xmx16m -XX:ArchiveClassesAtExit=" + directory.resolve("own.jsa")
                 + " -Xlog:gc -version");
