@@ -81,15 +81,7 @@ public enum ColumnTopic implements Choice {
             case CLOUD_LARGE ->
                 List.of(Phase.WARM_UP, Phase.REST, Phase.SETTLE, Phase.COLD, Phase.COLD_READS, Phase.COLD_MEMBER);
             case LOCAL_CHURN -> List.of(Phase.RUN_IN, Phase.SATURATED);
-            case SMALL ->
-                List.of(
-                        Phase.WRITER,
-                        Phase.RATE_200,
-                        Phase.QUIET,
-                        Phase.IDLE,
-                        Phase.SESSIONS,
-                        Phase.SATURATE,
-                        Phase.STANDALONE);
+            case SMALL -> List.copyOf(EnumSet.range(Phase.WRITER, Phase.STANDALONE));
             case SMALL_LIMITED -> List.of(Phase.LIMITED_200);
             default -> List.of();
         };

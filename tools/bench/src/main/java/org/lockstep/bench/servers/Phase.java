@@ -21,12 +21,12 @@ public enum Phase implements Choice {
     COLD_MEMBER(10, "1,000 requests a second after one of three servers restarts cold (cloud-large)"),
     WRITER(30, "one synchronous writer on new servers, quiet and beside two busy loops (small)"),
     RATE_200(60, "open loop at 200 requests a second on new servers, half of them writes (small)"),
-    LIMITED_200(15, "the same (small-limited)"),
     QUIET(8, "unmeasured wait before idle, sessions and standalone"),
     IDLE(10, "no clients"),
     SESSIONS(5, "1,000 sessions that only ping"),
     SATURATE(0, "unmeasured saturated load, after which rate-200 and writer run again (small)"),
-    STANDALONE(0, "a standalone server without clients (small)");
+    STANDALONE(0, "a standalone server without clients (small)"),
+    LIMITED_200(15, "as rate-200 (small-limited)");
 
     private final double defaultSeconds;
     private final String description;
