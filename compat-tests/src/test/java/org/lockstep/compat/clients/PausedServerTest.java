@@ -13,22 +13,25 @@ import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.ServerProcess;
 
-/** Every server gets SIGSTOP for so long that Curator gives its session up. */
+/**
+ * Every server gets SIGSTOP for so long that Curator gives its session up. ZooKeeper usually passes this too, but
+ * sometimes still has the old session's znode, so it cannot serve as a reference.
+ */
 @Tag("slow")
 class PausedServerTest {
     private static final int SESSION_MILLIS = 3_000;
     private static final String PATH = "/instance";
 
     @ParameterizedTest
-    @CsvSource({"LOCKSTEP,1", "LOCKSTEP,3", "APACHE,1"})
-    void aClientThatGaveItsSessionUpCanRegisterAgain(Kind kind, int size, @TempDir Path directory) throws Exception {
+    @ValueSource(ints = {1, 3})
+    void aClientThatGaveItsSessionUpCanRegisterAgain(int size, @TempDir Path directory) throws Exception {
         try (EnsembleProcesses servers = EnsembleProcesses.standaloneOrEnsemble(
-                        kind,
+                        Kind.LOCKSTEP,
                         size,
                         directory,
                         options -> options.tickTimeMillis(500).patient());
