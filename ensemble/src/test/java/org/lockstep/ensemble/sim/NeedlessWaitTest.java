@@ -21,6 +21,8 @@ class NeedlessWaitTest {
         SLOW_SPARE_BESIDE_HUNG_DISK(edit("election/Suspicion", "(areAllReachable(mask) ?", "(false ?")),
         EXIT_DURING_HANDOVER(edit("election/ViewChoice", "peers.isReachable(member)", "peers.hears(member)")),
         DEATHS_DURING_DEMOTION(edit("election/ViewChoice", ".filter(context.peers::hears)", "")),
+        STANDBY_NEEDED_TO_VOTE(
+                edit("election/ViewChoice", "context.peers.hears(previous.members().get(rank))", "true")),
         RESTARTS_BEFORE_RECONFIGURATION(edit("context/Electorate", "wasInVain ?", "true ?")),
         OVERLOOKED_OBSERVER(edit("context/Electorate", "decided == null || counts(process)", "true"));
 
@@ -45,6 +47,7 @@ class NeedlessWaitTest {
             case EXIT_DURING_HANDOVER ->
                 LongStream.range(0, 10).forEach(step -> exitDuringHandover((150 + 10 * step) * MILLI));
             case DEATHS_DURING_DEMOTION -> deathsDuringDemotion();
+            case STANDBY_NEEDED_TO_VOTE -> standbyNeededToVote();
             case RESTARTS_BEFORE_RECONFIGURATION -> restartsBeforeReconfiguration();
             default -> overlookedObserver();
         }
@@ -81,6 +84,28 @@ class NeedlessWaitTest {
         outage.node(3).die();
         outage.node(4).die();
         outage.requireWrites(8 * SECOND, 2 * SECOND);
+    }
+
+    /**
+     * Two members fall silent while a third is suspected. If that is noticed in the same tick, neither is suspected,
+     * and yet the standby's promise is needed at once.
+     */
+    private static void standbyNeededToVote() {
+        Outage outage = new Outage(1, 5, FsyncPolicy.DURABLE, PlantedBug.NONE);
+        outage.standBy(5);
+        IntStream.rangeClosed(1, 4).forEach(id -> outage.node(id).setFsyncNanos(SECOND));
+        outage.node(5).setFsyncNanos(5 * SECOND);
+        outage.runFor(30 * SECOND);
+        outage.node(5).setFsyncNanos(SECOND);
+        outage.runFor(5 * SECOND);
+        outage.node(2).freeze();
+        outage.runFor(SimConfig.FAILURE_TIMEOUT_NANOS + 50 * MILLI);
+        outage.node(2).thaw();
+        outage.node(1).pause(120 * MILLI); // so that it gets the last heartbeats of both at once
+        outage.runFor(110 * MILLI);
+        outage.node(3).freeze();
+        outage.node(4).freeze();
+        outage.requireWrites(10 * SECOND, SECOND);
     }
 
     private static void restartsBeforeReconfiguration() {

@@ -135,9 +135,10 @@ public final class ViewChoice {
         return alone.coverAll() || !cut.trim().reaches(Trim.upTo(furthest, cut.trim().ranks()));
     }
 
-    /** Whether the members that are expected to answer are a majority of the voters. */
+    /** Whether the members that are expected to answer are a majority of the voters. A silent one is not always suspected. */
     boolean membersSuffice() {
         return active != null && isQuorum((int) IntStream.range(0, previous.members().size())
+                .filter(rank -> context.peers.hears(previous.members().get(rank)))
                 .filter(rank -> !suspicion.isSuspected(rank) || isStopping(previous.members().get(rank))).count());
     }
 
