@@ -156,7 +156,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     private void prepareFiles(StorageOptions options) throws IOException {
         if (!Files.exists(directory)) {
             DirectoryFormat.refuseApache(held);
-            format(options, Founding.blank());
+            format(options);
         }
         diskId = DirectoryFormat.read(directory);
         featureLevel = FeatureLevelMark.read(held);
@@ -210,7 +210,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
                 LOG.info("The log of {} was moved to {}", directory, SetAside.move(lock.dataLogDir(), prefix, logDirectory));
             }
             Path folder = SetAside.move(held, prefix, directory);
-            format(options, Founding.blank());
+            format(options);
             diskId = DirectoryFormat.read(directory);
             return folder;
         } catch (IOException e) {
@@ -223,17 +223,21 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
      * If the files are from an ensemble that has served, the new disk cannot found another: every server may have such a copy.
      *
      * @param serverId the server that the files belong to
+     * @param hadJoined whether that server had joined an ensemble
      */
-    public void replaceCopy(StorageOptions options, int serverId) {
+    public void replaceCopy(StorageOptions options, int serverId, boolean hadJoined) {
         requireStateClosed();
-        String name = "server-" + serverId + "-" + diskId;
-        boolean hadEnsemble = isReplacement() || !StateFiles.mainFile(this).equals(blankFile());
+        String name = DirectoryMaker.COPY_PREFIX + serverId + "-" + diskId;
+        boolean hadEnsemble = hadJoined || isReplacement();
         try {
+            if (hadJoined) { // The new disk inherits the mark from the moved folder, even if the server dies in between.
+                DirectoryMaker.markReplacement(directory);
+            }
             if (hasOwnLogDirectory()) { // first, as in replaceDisk
                 moveUnique(logDirectory, name);
             }
             Path folder = moveUnique(directory, name);
-            format(options, hadEnsemble ? Founding.joining(UUID.randomUUID()) : Founding.blank());
+            format(options);
             diskId = DirectoryFormat.read(directory);
             String advice = hadEnsemble
                     ? "Keep that folder until this server is serving. If no voter has data of its own, they all wait: stop them, put the "
@@ -300,10 +304,10 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         }
     }
 
-    private void format(StorageOptions options, Founding founding) throws IOException {
+    private void format(StorageOptions options) throws IOException {
         featureLevel = SharedSettings.LEVEL_MIN;
         levelKnown = false;
-        new DirectoryMaker(held, lock.dataLogDir(), bootId, options).make(founding);
+        new DirectoryMaker(held, lock.dataLogDir(), bootId, options).make(Founding.blank());
     }
 
     /** The kernel's boot id; tests that play a reboot set the system property instead. */

@@ -27,6 +27,8 @@ final class DirectoryMaker {
     static final String SEPARATE_LOG_MARK = "LOG-IS-IN-DATALOGDIR";
     /** Marks a disk that is blank although its ensemble has served, so that it must never begin another. */
     static final String REPLACEMENT_MARK = "REPLACES-DAMAGED";
+    /** Begins the name of a folder with the files of another server. */
+    static final String COPY_PREFIX = "server-";
 
     private final Path held;
     private final Path logHeld;
@@ -69,15 +71,23 @@ final class DirectoryMaker {
                 founding.content().writeTo(build);
             }
         }
-        if (founding.joins() || SetAside.count(held, DirectoryFormat.NAME) > 0) {
-            DurableFiles.write(draft.resolve(REPLACEMENT_MARK), "remove this file, with the server stopped, to let this server"
-                    + " take part in the first view of a new ensemble\n");
+        if (founding.joins() || hasMovedEnsembleData()) {
+            markReplacement(draft);
         }
         FeatureLevelMark.remove(held);
         FeatureLevelMark.write(held, founding.featureLevel());
         Files.move(draft, directory, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(held);
         LOG.info("Formatted {} (disk {})", directory, id);
+    }
+
+    private boolean hasMovedEnsembleData() throws IOException {
+        return SetAside.count(held, DirectoryFormat.NAME) > 0 || SetAside.count(held, COPY_PREFIX, REPLACEMENT_MARK) > 0;
+    }
+
+    static void markReplacement(Path directory) throws IOException {
+        DurableFiles.write(directory.resolve(REPLACEMENT_MARK), "remove this file, with the server stopped, to let this server"
+                + " take part in the first view of a new ensemble\n");
     }
 
     private void makeLog(Founding founding) throws IOException {

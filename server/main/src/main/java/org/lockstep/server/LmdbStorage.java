@@ -155,8 +155,17 @@ final class LmdbStorage implements Storage {
     }
 
     @Override
-    public void replaceCopy(int ownerId) {
-        directory.replaceCopy(OPTIONS, ownerId);
+    public void replaceCopy(int ownerId, boolean hasView) {
+        directory.replaceCopy(OPTIONS, ownerId, hasView || mayHaveData());
+    }
+
+    /** Below feature level 5, an observer's log is empty, so only its state shows that it had joined an ensemble. */
+    private boolean mayHaveData() {
+        try (StateStore store = StateStore.open(directory, OPTIONS, new MetricRegistry())) {
+            return !Positions.ofMark(store.mark()).equals(Position.START);
+        } catch (DataDirectoryException unreadable) {
+            return true;
+        }
     }
 
     @Override

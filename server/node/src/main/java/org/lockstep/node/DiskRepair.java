@@ -114,8 +114,9 @@ final class DiskRepair {
         if (other.isEmpty()) {
             return log;
         }
+        boolean hasView = log.recovered().decided() != null;
         log.close();
-        storage.replaceCopy(other.getAsInt());
+        storage.replaceCopy(other.getAsInt(), hasView);
         return openLog();
     }
 

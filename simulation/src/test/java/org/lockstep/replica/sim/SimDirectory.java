@@ -253,7 +253,7 @@ final class SimDirectory implements Storage, OwnerRecord {
     }
 
     @Override
-    public void replaceCopy(int otherId) {
+    public void replaceCopy(int otherId, boolean hasView) {
         throw new SimulationFailure("server " + machine.serverId() + " takes its disk for that of server " + otherId);
     }
 

@@ -69,7 +69,8 @@ public final class SetAside {
         return count(dataDir, DAMAGED, containing) + count(dataDir, OTHER_HISTORY, containing);
     }
 
-    private static int count(Path dataDir, String prefix, String containing) throws IOException {
+    /** The same for the folders whose names begin with {@code prefix}. */
+    public static int count(Path dataDir, String prefix, String containing) throws IOException {
         int count = 0;
         try (DirectoryStream<Path> folders = Files.newDirectoryStream(dataDir, prefix + "*")) {
             for (Path folder : folders) {

@@ -84,6 +84,7 @@ class CopiedDiskTest {
             for (int id = 5; id <= 7; id++) {
                 copy(ensemble.dataDir(4), ensemble.dataDir(id));
                 ensemble.listing(id, 5, 6, 7).start(id);
+                assertTrue(Files.exists(ensemble.dataDir(id).resolve("lockstep-3/REPLACES-DAMAGED")));
             }
             ensemble.await("the servers have met", () -> {
                 String status = ensemble.word(7, "srvr");

@@ -58,8 +58,13 @@ public interface Storage {
     /** As {@link #replaceDisk}, for sound data of a history that the ensemble has left. */
     void replaceHistory();
 
-    /** Moves the files of another server aside, and makes a blank disk. Nothing may be open. */
-    void replaceCopy(int ownerId);
+    /**
+     * Moves the files of another server aside, and makes a blank disk. Nothing may be open.
+     *
+     * @param hasView whether their log holds a decided view. If so, or if they hold data, the new disk
+     *     {@link #isReplacement}
+     */
+    void replaceCopy(int ownerId, boolean hasView);
 
     /** Quarantines the state, and makes an empty one. The log and its votes stay. */
     void replaceState(String reason);
