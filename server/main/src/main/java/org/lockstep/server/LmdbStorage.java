@@ -14,6 +14,7 @@ import org.lockstep.directory.ExpectedEnsemble;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.ReserveFile;
 import org.lockstep.files.StorageOptions;
@@ -161,6 +162,9 @@ final class LmdbStorage implements Storage {
 
     /** Below feature level 5, an observer's log is empty, so only its state shows that it had joined an ensemble. */
     private boolean mayHaveData() {
+        if (directory.featureLevel() > SharedSettings.LEVEL_MIN || directory.setAsideCount() > 0) {
+            return true; // a blank state may have replaced a damaged or discarded one
+        }
         try (StateStore store = StateStore.open(directory, OPTIONS, new MetricRegistry())) {
             return !Positions.ofMark(store.mark()).equals(Position.START);
         } catch (DataDirectoryException unreadable) {

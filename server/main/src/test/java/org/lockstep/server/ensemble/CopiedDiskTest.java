@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.server.ExitCode;
@@ -102,6 +103,23 @@ class CopiedDiskTest {
             }
             assertTrue(ensemble.has(7, "/data"));
             assertEquals(List.of(), ensemble.failures);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,state.mdb", "4,state.manifest"})
+    @Tag("slow")
+    void aPartialCopyOfAnObserverFoundsNoEnsembleEither(int featureLevel, String missingFile) throws Exception {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4)) {
+            ensemble.with("featureLevel", "" + featureLevel).form();
+            ensemble.create(4, "/data");
+            ensemble.stop(4);
+            copy(ensemble.dataDir(4), ensemble.dataDir(5));
+            Path files = ensemble.dataDir(5).resolve("lockstep-3");
+            Files.delete(files.resolve(missingFile));
+
+            ensemble.listing(5, 5, 6, 7).start(5);
+            assertTrue(Files.exists(files.resolve("REPLACES-DAMAGED")));
         }
     }
 
