@@ -79,7 +79,10 @@ class OtherPlatformsTest {
             servers.disks.get(0).fillCompletely();
             servers.restart();
             assertHasExactlyTheCreatedZnodes(servers);
-            assertEquals(0, servers.create(1));
+            // On btrfs, the start frees the whole reserve file, which is a tenth of the disk and exceeds the reserve.
+            int spareBytes = type == FileSystem.BTRFS ? (DISK_MEGABYTES / 10 - RESERVE_MEGABYTES) << 20 : 0;
+            int created = servers.create(Integer.MAX_VALUE);
+            assertTrue(created <= spareBytes / VALUE.length, created + " creates after the start");
             Path mount = servers.disks.get(0).mount();
             SmallDisk.run("sync", "-f", mount.toString());
             assertTrue(FreeBytes.at(mount) > 4 << 20, "the reserve file has taken its space back");
