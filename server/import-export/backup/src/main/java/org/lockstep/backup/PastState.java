@@ -151,6 +151,10 @@ final class PastState {
                 last = first;
                 verified = first;
                 String problem = applyOrder();
+                if (problem != null && isCovered()) {
+                    remarks.add("the last writes before the requested time may be missing: " + problem);
+                    problem = null;
+                }
                 OfflineReplay.checkpoint(machine, at, opened::write);
                 return outcome.of(new BackupReport(state, new BackupReport.Range(first, last), problem, remarks, next));
             }
@@ -165,13 +169,19 @@ final class PastState {
             }
             throw new IOException(message);
         }
-        if (!isDone() && !until.equals(Point.LATEST)) {
+        if (!isCovered() && !until.equals(Point.LATEST)) {
             throw new ZooKeeperDataException(order + " ends at " + last + "; choose an earlier point, or use a newer backup");
         }
     }
 
+    /** A segment's time does not end the replay: its server may not have applied all the writes that others had acknowledged. */
     private boolean isDone() {
-        return isReached || last.zxid() >= until.zxid() || last.timeMillis() >= until.timeMillis();
+        return isReached || last.zxid() >= until.zxid();
+    }
+
+    /** Whether the backup was still running at the requested moment. */
+    private boolean isCovered() {
+        return isDone() || last.timeMillis() >= until.timeMillis();
     }
 
     private KeptState.Head load(Path state, DataDirectory directory) throws IOException {

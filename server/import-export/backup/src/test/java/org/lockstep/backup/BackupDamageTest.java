@@ -153,6 +153,27 @@ class BackupDamageTest {
     }
 
     @Test
+    void aRestoreByTimeHasTheWritesThatTheBackupsServerAppliedLate() throws IOException {
+        long millis = segments.get(segments.size() - 1).timeMillis();
+        rewriteInVersion2(each -> new KeptOrder(millis, each.zxid(), each.digest(), each.isWhole(), each.range()));
+        Path restored = restore(state, new Restore.Point(Long.MAX_VALUE, millis));
+        assertEquals(snapshot.getFileName(), restored.getFileName());
+        assertArrayEquals(Files.readAllBytes(snapshot), Files.readAllBytes(restored));
+    }
+
+    @Test
+    void damageJustAfterTheRequestedTimeIsOnlyReported() throws IOException {
+        KeptOrder beforeLast = segments.get(segments.size() - 2);
+        byte[] bytes = rewriteInVersion2(UnaryOperator.identity());
+        Files.write(order, flipped(bytes, 8 * bytes.length - 1));
+        Path restored = restore(state, new Restore.Point(Long.MAX_VALUE, beforeLast.timeMillis()));
+        assertEquals(
+                "snapshot." + Long.toHexString(beforeLast.zxid()),
+                restored.getFileName().toString());
+        assertTrue(output.toString().contains("may be missing"), output::toString);
+    }
+
+    @Test
     void aReplayContinuesAcrossViewsThatARestoreHasSkipped() throws IOException {
         KeptOrder last = segments.get(segments.size() - 1);
         Position end = last.range().last();
