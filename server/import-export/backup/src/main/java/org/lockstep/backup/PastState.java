@@ -43,6 +43,8 @@ import org.lockstep.zkfiles.io.WatchedInput;
  */
 final class PastState {
     private static final int BUFFER_BYTES = 1 << 20;
+    /** A write can be in a segment that was read this much later, because the backup's server may apply it after the others. */
+    private static final long APPLY_LAG_MILLIS = 10_000;
 
     private final Path state;
     private final Path order;
@@ -151,10 +153,6 @@ final class PastState {
                 last = first;
                 verified = first;
                 String problem = applyOrder();
-                if (problem != null && isCovered()) {
-                    remarks.add("the last writes before the requested time may be missing: " + problem);
-                    problem = null;
-                }
                 OfflineReplay.checkpoint(machine, at, opened::write);
                 return outcome.of(new BackupReport(state, new BackupReport.Range(first, last), problem, remarks, next));
             }
@@ -169,19 +167,17 @@ final class PastState {
             }
             throw new IOException(message);
         }
-        if (!isCovered() && !until.equals(Point.LATEST)) {
+        if (!isDone() && !hasPassedRequestedTime() && !until.equals(Point.LATEST)) {
             throw new ZooKeeperDataException(order + " ends at " + last + "; choose an earlier point, or use a newer backup");
         }
     }
 
-    /** A segment's time does not end the replay: its server may not have applied all the writes that others had acknowledged. */
     private boolean isDone() {
-        return isReached || last.zxid() >= until.zxid();
+        return isReached || last.zxid() >= until.zxid() || last.timeMillis() - APPLY_LAG_MILLIS >= until.timeMillis();
     }
 
-    /** Whether the backup was still running at the requested moment. */
-    private boolean isCovered() {
-        return isDone() || last.timeMillis() >= until.timeMillis();
+    private boolean hasPassedRequestedTime() {
+        return last.timeMillis() >= until.timeMillis();
     }
 
     private KeptState.Head load(Path state, DataDirectory directory) throws IOException {
@@ -224,10 +220,16 @@ final class PastState {
             in.readHeader(KeptState.checksumOf(state));
             progress.begin("replaying " + order, Files.size(order));
             for (KeptOrder part = in.next(); part != null; part = in.next()) {
+                if (hasPassedRequestedTime() && part.timeMillis() < until.timeMillis()) {
+                    return null; // the clock was set back, so later writes would look like earlier ones
+                }
                 apply(part);
                 if (isDone()) {
                     return null;
                 }
+            }
+            if (hasPassedRequestedTime()) {
+                remarks.add(order + " ends just after the requested time, so the last writes before that time may be missing");
             }
             if (in.remark() != null) {
                 remarks.add(in.remark());

@@ -155,22 +155,42 @@ class BackupDamageTest {
     @Test
     void aRestoreByTimeHasTheWritesThatTheBackupsServerAppliedLate() throws IOException {
         long millis = segments.get(segments.size() - 1).timeMillis();
-        rewriteInVersion2(each -> new KeptOrder(millis, each.zxid(), each.digest(), each.isWhole(), each.range()));
-        Path restored = restore(state, new Restore.Point(Long.MAX_VALUE, millis));
-        assertEquals(snapshot.getFileName(), restored.getFileName());
-        assertArrayEquals(Files.readAllBytes(snapshot), Files.readAllBytes(restored));
+        rewriteInVersion2(segment -> withTime(segment, millis));
+        assertEquals(LAST_ZXID, restoreByTime(millis));
+        assertTrue(output.toString().contains("ends just after the requested time"), output::toString);
     }
 
     @Test
-    void damageJustAfterTheRequestedTimeIsOnlyReported() throws IOException {
-        KeptOrder beforeLast = segments.get(segments.size() - 2);
-        byte[] bytes = rewriteInVersion2(UnaryOperator.identity());
+    void aRestoreByTimeEndsWhereTheClockWasSetBack() throws IOException {
+        KeptOrder first = segments.get(0);
+        long millis = first.timeMillis() + 3_600_000;
+        rewriteInVersion2(segment -> segment == first ? withTime(segment, millis) : segment);
+        assertEquals(FIRST_ZXID, restoreByTime(millis));
+    }
+
+    @Test
+    void aRestoreByTimeNeedsOnlyTheNextTenSecondsIntact() throws IOException {
+        long millis = segments.get(0).timeMillis() + 10_000;
+        try (OrderWriter out = newOrder()) {
+            out.append(withTime(segments.get(0), millis));
+            out.append(segments.get(1));
+        }
+        byte[] bytes = Files.readAllBytes(order);
         Files.write(order, flipped(bytes, 8 * bytes.length - 1));
-        Path restored = restore(state, new Restore.Point(Long.MAX_VALUE, beforeLast.timeMillis()));
-        assertEquals(
-                "snapshot." + Long.toHexString(beforeLast.zxid()),
-                restored.getFileName().toString());
-        assertTrue(output.toString().contains("may be missing"), output::toString);
+        assertEquals(FIRST_ZXID, restoreByTime(millis - 10_000));
+        String message =
+                assertThrows(IOException.class, () -> restoreByTime(millis)).getMessage();
+        assertTrue(message.contains("--to-zxid"), message);
+    }
+
+    /** Returns the zxid restored. */
+    private long restoreByTime(long millis) throws IOException {
+        Path restored = restore(state, new Restore.Point(Long.MAX_VALUE, millis));
+        return Long.parseLong(restored.getFileName().toString().substring("snapshot.".length()), 16);
+    }
+
+    private static KeptOrder withTime(KeptOrder segment, long millis) {
+        return new KeptOrder(millis, segment.zxid(), segment.digest(), segment.isWhole(), segment.range());
     }
 
     @Test
