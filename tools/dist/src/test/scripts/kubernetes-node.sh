@@ -96,10 +96,11 @@ EOF
     tar -C pause -cf pause.tar manifest.json config.json layer.tar
 }
 
+# create_volumes COUNT: each can be claimed only once.
 create_volumes() {
     local number
-    for number in {1..24}; do
-        mkdir -p "volumes/$number"
+    for number in $(seq "$1"); do
+        mkdir -p "$STATE/volumes/$number"
         cat <<EOF
 ---
 apiVersion: v1
@@ -140,7 +141,6 @@ start_kubernetes() {
     start_daemon kube-proxy --kubeconfig=kubeconfig --cluster-cidr=10.77.0.0/24 --masquerade-all \
         --conntrack-max-per-core=0 --oom-score-adj=0
     start_daemon coredns -conf Corefile
-    create_volumes
     await "the node is ready" quietly kubectl wait --for=condition=Ready node/node
     await "pods can be created" quietly kubectl get serviceaccount default
     popd >/dev/null || exit

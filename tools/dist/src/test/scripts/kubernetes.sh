@@ -311,6 +311,7 @@ CLIENT_CLASSPATH="$DIST/target/test-classes:$INSTALLATION/lib/*:$INSTALLATION/li
 trap save_logs EXIT
 say start Kubernetes
 start_kubernetes "${IMAGE:?}" ${LAST_IMAGE:+"$LAST_IMAGE"}
+create_volumes $((10 * $#))
 while sleep 1; do keep_logs; done &
 for scenario; do
     say "scenario $scenario"
