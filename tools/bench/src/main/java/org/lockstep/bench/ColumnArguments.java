@@ -6,10 +6,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.bench.fleet.FleetFault;
+import org.lockstep.bench.illness.Illness;
 import org.lockstep.bench.report.ColumnTopic;
+import org.lockstep.bench.report.ReportTopic;
 import org.lockstep.bench.servers.Column;
 import org.lockstep.bench.servers.ColumnOptions;
 import org.lockstep.bench.servers.Phase;
@@ -29,6 +33,9 @@ final class ColumnArguments {
             paramLabel = "NAME=S[,...]",
             description = "Seconds of the phases listed below. 0 leaves a phase out, and all=S sets every phase.")
     private @Nullable String phases;
+
+    @Option(names = "--rows", paramLabel = "NAME[,...]", description = "Measure only these rows of illnesses or fleets.")
+    private @Nullable String rows;
 
     @Option(
             names = "--tree-znodes",
@@ -76,9 +83,17 @@ final class ColumnArguments {
             if (phase == Phase.WRITER) {
                 lines.add("The small topics time --rounds starts through zkServer.sh, and then have these phases:");
             }
+            if (phase == Phase.CALM) {
+                lines.add("The topics illnesses and fleets have these phases:");
+            }
             String setting = phase.word() + "=" + Math.round(phase.defaultSeconds());
             lines.add(String.format(Locale.ROOT, "  %-19s %s", setting, phase.description()));
         }
+        lines.add("--only illnesses runs its sides at the same time, and needs root, gcc and iptables. Its rows:");
+        lines.addAll(Choice.help(List.of(Illness.values()), Illness::description));
+        lines.add("The rows of --only fleets:");
+        lines.addAll(Choice.help(List.of(FleetFault.values()), FleetFault::description));
+        lines.add("--only far-standby measures three regions with and without standby=true in the farthest.");
         return lines;
     }
 
@@ -91,12 +106,34 @@ final class ColumnArguments {
         return columns;
     }
 
+    /** Rejects a row that none of the selected topics has, and a report that would lose its other rows. */
+    void checkRows(Set<String> topics, boolean isReport) throws UsageException {
+        List<Choice> known = new ArrayList<>();
+        if (topics.contains(ReportTopic.ILLNESSES.word())) {
+            known.addAll(List.of(Illness.values()));
+        }
+        if (topics.contains(ColumnTopic.FLEETS.word())) {
+            known.addAll(List.of(FleetFault.values()));
+        }
+        if (rows != null && (isReport || known.isEmpty())) {
+            throw new UsageException("--rows needs --only illnesses or fleets, and cannot be combined with --report");
+        }
+        for (String row : rowNames()) {
+            Choice.parse("--rows", known.toArray(Choice[]::new), row);
+        }
+    }
+
+    private List<String> rowNames() {
+        return rows == null ? List.of() : List.of(rows.split(",", -1));
+    }
+
     ColumnOptions options(List<Column> columns, double scale) throws UsageException {
         int small = Arguments.integer("--tree-znodes", znodes, MIN_ZNODES, MAX_ZNODES);
         int large = Arguments.integer("--large-znodes", largeZnodes, MIN_ZNODES, MAX_ZNODES);
         int items = Arguments.integer("--queue-items", queueItems, MIN_ZNODES, MAX_ZNODES);
         return new ColumnOptions(
                 columns,
+                rowNames(),
                 phaseSeconds(),
                 scaled(small, scale),
                 scaled(large, scale),

@@ -79,7 +79,7 @@ final class CompareCommand implements BenchCommand {
             names = "--report",
             paramLabel = "DIR",
             description = "Measure the tables of DIR/performance.md, rewrite them, and copy their headline results to"
-                    + " DIR/../README.md. Takes about an hour.")
+                    + " DIR/../README.md. Takes about 90 minutes.")
     private @Nullable Path report;
 
     @Option(names = "--servers", paramLabel = "N", description = "Servers per side: 1, or 3 to 9 (default: 1).")
@@ -150,7 +150,7 @@ final class CompareCommand implements BenchCommand {
             names = "--scale",
             paramLabel = "F",
             description = "Multiply the numbers of znodes and clients of sizes, growth, io-threads, queue, small and"
-                    + " the churning tree (default: 1).")
+                    + " the churning tree, and the clients of fleets (default: 1).")
     private double scale = 1;
 
     @Option(
@@ -269,6 +269,7 @@ final class CompareCommand implements BenchCommand {
             throw new UsageException("--dir " + directory + ": not a writable directory");
         }
         Set<String> selection = selection(size);
+        columnArguments.checkRows(selection, report != null);
         List<Side> pair = selection.contains(BarrierCost.NAME) ? barrierPair(selection) : pair(selection);
         Defaults defaults = defaults(size);
         return new ComparisonOptions(
@@ -321,11 +322,11 @@ final class CompareCommand implements BenchCommand {
 
     /** The sides of the {@link ColumnTopic}s. Empty if each topic has its default ones. */
     private List<Column> columns(Set<String> selection) throws UsageException {
-        if (Collections.disjoint(selection, ColumnTopic.words())) {
+        if (Collections.disjoint(selection, Report.WITH_COLUMNS)) {
             return List.of();
         }
         if (json) {
-            throw new UsageException("--json: not available for " + String.join(", ", ColumnTopic.words()));
+            throw new UsageException("--json: not available for " + String.join(", ", Report.WITH_COLUMNS));
         }
         if (sides == null) {
             return before == null ? List.of() : List.of(Column.BEFORE, Column.LOCKSTEP);
@@ -381,7 +382,7 @@ final class CompareCommand implements BenchCommand {
             return choose(option, value, known);
         }
         known.add(ReportTopic.ONE_SERVER.word());
-        known.addAll(ColumnTopic.words());
+        known.addAll(Report.WITH_COLUMNS);
         known.add(BarrierCost.NAME);
         known.add(KeeperComparison.NAME);
         known.add(Contest.SATURATED);
@@ -449,11 +450,11 @@ final class CompareCommand implements BenchCommand {
 
     private List<Side> pair(Set<String> all) throws UsageException {
         Set<String> selection = new LinkedHashSet<>(all);
-        if (selection.removeAll(ColumnTopic.words()) && selection.isEmpty()) {
+        if (selection.removeAll(Report.WITH_COLUMNS) && selection.isEmpty()) {
             return List.of(Side.APACHE, Side.LOCKSTEP);
         }
         if (report != null && sides != null) {
-            throw new UsageException("--report takes --sides only for " + String.join(", ", ColumnTopic.words()));
+            throw new UsageException("--report takes --sides only for " + String.join(", ", Report.WITH_COLUMNS));
         }
         String value = requireNonNullElse(sides, before == null ? "apache,lockstep" : "before,lockstep");
         String[] words = value.split(",", -1);

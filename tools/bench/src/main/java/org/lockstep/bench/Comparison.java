@@ -67,7 +67,7 @@ final class Comparison {
         try (Runner runner = Runner.open(options, progress)) {
             if (runner.isSelected(KeeperComparison.NAME)) {
                 new KeeperComparison(runner).run(machine, out);
-            } else if (!ColumnTopic.words().containsAll(options.only())) {
+            } else if (!Report.WITH_COLUMNS.containsAll(options.only())) {
                 try {
                     runAll(runner);
                 } finally {

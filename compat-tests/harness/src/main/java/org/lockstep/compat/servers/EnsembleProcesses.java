@@ -229,7 +229,8 @@ public final class EnsembleProcesses implements AutoCloseable {
         }
     }
 
-    private NetworkLab lab() {
+    /** The network of an ensemble on {@link Place#SEPARATE_HOSTS}. */
+    public NetworkLab lab() {
         if (network == null) {
             throw new IllegalStateException("all servers share one host: nobody can be cut off");
         }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Hosts on one machine whose cables can be pulled: a network namespace each, with one cable to a bridge for clients, on which
@@ -124,6 +125,36 @@ public final class NetworkLab implements AutoCloseable {
     /** Undoes {@link #cutLink}. */
     public void healLink(int from, int to) throws IOException {
         in(from, "neigh", "del", peerAddress(to), "dev", "eth-p");
+    }
+
+    /** Drops this share of the packets between a host and its peers, in both directions. Needs {@code iptables}. */
+    public void dropRandomPackets(int host, double share) throws IOException {
+        drop(host, "-m statistic --mode random --probability " + share);
+    }
+
+    /** Drops the larger packets between a host and its peers, as a wrong MTU does. Needs {@code iptables}. */
+    public void dropPacketsAbove(int host, int bytes) throws IOException {
+        drop(host, "-m length ! --length 0:" + bytes);
+    }
+
+    /** Limits each direction between a host and its peers, with a queue of 200 ms. */
+    public void limitBandwidth(int host, int kilobitsPerSecond) throws IOException {
+        String limit = " root tbf burst 4kb latency 200ms rate " + kilobitsPerSecond + "kbit";
+        run(commandPrefix(host), "tc qdisc add dev eth-p" + limit);
+        run(List.of(), "tc qdisc add dev " + cable(host, 'p') + limit);
+    }
+
+    /** The receivers drop the packets, because a sender's firewall would report the loss to TCP. */
+    private void drop(int host, String match) throws IOException {
+        for (int receiver = 0; receiver < hosts; receiver++) {
+            in(receiver, "link", "set", "eth-p", "gso_max_segs", "1"); // or several packets would travel as one
+            String source = receiver == host ? "" : "-s " + peerAddress(host) + " ";
+            run(commandPrefix(receiver), "iptables -w -A INPUT -i eth-p " + source + match + " -j DROP");
+        }
+    }
+
+    private static void run(List<String> prefix, String command) throws IOException {
+        Command.run(Stream.concat(prefix.stream(), Stream.of(command.split(" "))).toArray(String[]::new));
     }
 
     private void addBridge(String name) throws IOException {

@@ -21,6 +21,8 @@ import org.lockstep.bench.results.Target;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.runner.Service;
+import org.lockstep.bench.servers.Column;
+import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.servers.SnapshotPurge;
 import org.lockstep.bench.support.Choice;
 import org.lockstep.compat.servers.ServerOptions;
@@ -72,6 +74,25 @@ public final class Availability {
         if (!failed.isEmpty()) {
             throw new IOException("failed trials: " + String.join(", ", failed));
         }
+    }
+
+    /** Measures the latencies in three regions, for Lockstep also with the farthest server pinned to standby. */
+    public static void runFarStandby(Runner runner) throws IOException {
+        for (Column column : runner.options().scenarios().columns().columnsOrBothSystems()) {
+            regionLatencies(runner.column(column.shortTitle(), column.side(), column.policy()), Setup.REGIONS);
+            if (column.side() != Side.APACHE) {
+                String title = column.shortTitle() + ", `standby=true` in region 3";
+                regionLatencies(runner.column(title, column.side(), column.policy()), Setup.REGIONS_STANDBY);
+            }
+        }
+    }
+
+    private static void regionLatencies(Contender contender, Setup setup) throws IOException {
+        try (Testbed testbed = new Testbed(contender, Trial.REGIONS_LATENCY, setup);
+                GapTrial trial = new GapTrial(contender, testbed)) {
+            trial.run(Trial.REGIONS_LATENCY);
+        }
+        contender.runner().clearDirectory();
     }
 
     /** The tables for the performance page: the gaps with a row per fault, and then the other results. */

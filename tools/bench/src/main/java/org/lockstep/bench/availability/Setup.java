@@ -15,6 +15,8 @@ enum Setup implements Choice {
     OBSERVER,
     /** Three voters with round trips of 30, 50 and 70 ms. The last server has the two longer ones. */
     REGIONS,
+    /** The same, with the last server pinned to standby. */
+    REGIONS_STANDBY,
     ALL_DISKS_SLOW,
     /** The last server has slow fsyncs, and is also the one that fails. */
     VICTIM_DISK_SLOW,
@@ -36,11 +38,15 @@ enum Setup implements Choice {
     }
 
     boolean hasStandby() {
-        return this == STANDBY_DISK_SLOW || this == STANDBY_OVERLOADED || this == STANDBY_DISTANT;
+        return this == STANDBY_DISK_SLOW || this == STANDBY_OVERLOADED || this == STANDBY_DISTANT || this == REGIONS_STANDBY;
+    }
+
+    boolean hasRegions() {
+        return this == REGIONS || this == REGIONS_STANDBY;
     }
 
     boolean hasProxies() {
-        return this == DELAYED || this == REGIONS || this == STANDBY_DISTANT;
+        return this == DELAYED || hasRegions() || this == STANDBY_DISTANT;
     }
 
     boolean isLastTheVictim() {

@@ -53,8 +53,13 @@ final class Testbed implements Closeable {
 
     /** Starts the servers, without any delay so far. */
     Testbed(Contender contender, Trial trial) throws IOException {
+        this(contender, trial, trial.setup());
+    }
+
+    /** With a variant of the trial's setup. */
+    Testbed(Contender contender, Trial trial, Setup setup) throws IOException {
         this.trial = trial;
-        setup = trial.setup();
+        this.setup = setup;
         isLockstep = contender.side() != Side.APACHE;
         boolean isScenario = Trial.SCENARIOS.contains(trial);
         for (int server = 0; !isScenario && server < setup.servers(); server++) {
@@ -112,16 +117,6 @@ final class Testbed implements Closeable {
         return voter(voters.size() - 1);
     }
 
-    /** Lockstep has no leader; its member of rank 0 reports that mode. */
-    int leader() throws IOException {
-        int leader = service.ensemble().leader(ServerProcess.PATIENCE);
-        if (leader < 0) {
-            throw new IOException(
-                    "no server reports the mode leader:\n" + service.ensemble().logTails());
-        }
-        return leader;
-    }
-
     DelayedNetwork network() {
         return Objects.requireNonNull(network, "this setup has no proxies");
     }
@@ -147,7 +142,7 @@ final class Testbed implements Closeable {
 
     /** Applies the setup's delays. They need a write load, because this method waits for a slow fsync. */
     void slowDown() throws IOException {
-        if (network != null && setup == Setup.REGIONS) {
+        if (network != null && setup.hasRegions()) {
             for (int a = 0; a < voters.size(); a++) {
                 for (int b = 0; b < a; b++) {
                     network.setDelay(voter(a), voter(b), oneWay(REGION_ROUND_TRIP_MILLIS[a][b]));
@@ -172,7 +167,7 @@ final class Testbed implements Closeable {
     /** Unless the trial or its setup names one, the voters take turns, without ZooKeeper's leader. */
     int nextVictim(Trial next) throws IOException {
         if (setup == Setup.HEALTHY) {
-            int leader = leader();
+            int leader = service.leader();
             if (next.hitsLeader()) {
                 return leader;
             }

@@ -107,7 +107,7 @@ final class TurnTrial {
     /** Both clients are at followers. */
     private void hotRead() throws IOException {
         testbed.network().setDelay(HOT_READ_DISTANCE);
-        int leader = testbed.leader();
+        int leader = testbed.service().leader();
         double seconds = options.seconds();
         HotZnode result = HotZnode.measure(
                 service.address(leader + 1), service.address(leader + 2), HOT_READ_RATE, seconds, Math.min(seconds, 2));
@@ -119,7 +119,7 @@ final class TurnTrial {
     }
 
     private void takeTurns(Trial trial, String name, Runner.Step<Turn> measurement) throws IOException {
-        int leader = testbed.leader();
+        int leader = testbed.service().leader();
         for (int number : options.scenarios().turns()) {
             int victim = number == LEADER_TURN ? leader : (leader + number) % options.servers();
             measurement.run(new Turn(trial, name, victim, victim == leader ? "leader" : "follower"));

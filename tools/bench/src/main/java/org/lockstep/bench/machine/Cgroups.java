@@ -8,6 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.support.Sleep;
 
@@ -20,6 +21,7 @@ public final class Cgroups implements Closeable {
 
     private static final Duration REMOVAL_LIMIT = Duration.ofSeconds(60);
     private static final int POLL_MILLIS = 50;
+    private static final AtomicInteger CREATED = new AtomicInteger();
 
     private final List<Path> groups = new ArrayList<>();
     private final Thread removeAtExit = new Thread(this::remove, "remove-cgroups");
@@ -29,7 +31,7 @@ public final class Cgroups implements Closeable {
         try {
             for (int i = 0; i < count; i++) {
                 Path group = Files.createDirectory(
-                        parent.resolve("zkBench-" + ProcessHandle.current().pid() + "-" + i));
+                        parent.resolve("zkBench-" + ProcessHandle.current().pid() + "-" + CREATED.getAndIncrement()));
                 groups.add(group);
                 Files.writeString(group.resolve(file), limit, StandardOpenOption.WRITE);
             }
@@ -72,6 +74,11 @@ public final class Cgroups implements Closeable {
     public List<String> commandPrefix(int index) {
         Path processes = groups.get(index).resolve("cgroup.procs");
         return List.of("sh", "-c", "echo $$ >\"$0\" && exec \"$@\"", processes.toString());
+    }
+
+    /** Moves a running process into one of the cgroups. */
+    public void add(int index, long pid) throws IOException {
+        Files.writeString(groups.get(index).resolve("cgroup.procs"), Long.toString(pid), StandardOpenOption.WRITE);
     }
 
     @Override

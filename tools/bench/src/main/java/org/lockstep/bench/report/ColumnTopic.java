@@ -10,6 +10,7 @@ import org.lockstep.bench.cloud.ChurnTopics;
 import org.lockstep.bench.cloud.LargeTree;
 import org.lockstep.bench.events.JournalCost;
 import org.lockstep.bench.events.MissedEvents;
+import org.lockstep.bench.fleet.Fleets;
 import org.lockstep.bench.recipes.LockRecipe;
 import org.lockstep.bench.recipes.QueueRecipe;
 import org.lockstep.bench.restart.RestartComparison;
@@ -35,7 +36,8 @@ public enum ColumnTopic implements Choice {
     MISSED_EVENTS("persistent watches, through random cuts and a rolling restart", MissedEvents::measure),
     JOURNAL_COST("saturated writes with the event journal off and on, in turn", JournalCost::measure),
     SMALL("three small servers: start time, a light load and idle cost", SmallInstallation::measure),
-    SMALL_LIMITED("that start and load with a quarter core each; needs root", SmallInstallation::measureLimited);
+    SMALL_LIMITED("that start and load with a quarter core each; needs root", SmallInstallation::measureLimited),
+    FLEETS("fleets of clients that freeze, expire or lose their server; needs root", Fleets::measure);
 
     private static final int ENSEMBLE_SIZE = 3;
 
@@ -56,13 +58,13 @@ public enum ColumnTopic implements Choice {
     }
 
     boolean needsRoot() {
-        return this == CLOUD || this == CLOUD_THREE || this == CLOUD_LARGE || this == SMALL_LIMITED;
+        return this == CLOUD || this == CLOUD_THREE || this == CLOUD_LARGE || this == SMALL_LIMITED || this == FLEETS;
     }
 
     /** How many servers each side has. */
     int servers(ComparisonOptions options) {
         return switch (this) {
-            case CLOUD_THREE, KEEP_CLIENTS, MISSED_EVENTS, SMALL, SMALL_LIMITED -> ENSEMBLE_SIZE;
+            case CLOUD_THREE, KEEP_CLIENTS, MISSED_EVENTS, SMALL, SMALL_LIMITED, FLEETS -> ENSEMBLE_SIZE;
             case JOURNAL_COST -> options.servers();
             default -> 1;
         };
@@ -83,6 +85,7 @@ public enum ColumnTopic implements Choice {
             case LOCAL_CHURN -> List.of(Phase.RUN_IN, Phase.SATURATED);
             case SMALL -> List.copyOf(EnumSet.range(Phase.WRITER, Phase.STANDALONE));
             case SMALL_LIMITED -> List.of(Phase.LIMITED_200);
+ case FLEETS -> List.of(Phase.CALM, Phase.FROZEN);
             default -> List.of();
         };
     }
@@ -111,13 +114,15 @@ public enum ColumnTopic implements Choice {
             case QUEUE -> znodes + String.format(Locale.ROOT, "Backlog: %,d. ", plan.queueBacklog()) + rounds;
             case CLOUD_LARGE, SMALL_LIMITED -> phases;
             case SMALL -> "Starts: " + options.rounds() + ". " + phases;
-            case KEEP_CLIENTS -> RestartComparison.conditions(options);
+            case FLEETS -> "Expiries: " + options.rounds() + ". " + phases;
+ case KEEP_CLIENTS -> RestartComparison.conditions(options);
             default -> znodes + phases;
         };
         int heap = switch (this) {
             case CLOUD_LARGE -> LargeTree.HEAP_MEGABYTES;
             case SMALL, SMALL_LIMITED -> SmallInstallation.HEAP_MEGABYTES;
-            default -> options.heapMegabytes();
+            case FLEETS -> Fleets.HEAP_MEGABYTES;
+ default -> options.heapMegabytes();
         };
         return timing + " " + Conditions.heap(heap);
     }

@@ -56,6 +56,11 @@ public record Report(
             .map(Choice::word)
             .toList();
 
+    /** The topics whose columns {@code --sides} chooses. They print the same table without {@code --report}. */
+    public static final List<String> WITH_COLUMNS = Stream.<Choice>concat(Stream.of(ColumnTopic.values()), Stream.of(ReportTopic.ILLNESSES, ReportTopic.FAR_STANDBY))
+            .map(Choice::word)
+            .toList();
+
     private static final String INCOMPLETE = "**This table is incomplete, because the measurement failed.**";
 
     private record Result(String table, String durations, boolean isComplete) {}
@@ -76,9 +81,9 @@ public record Report(
         return failed.isEmpty();
     }
 
-    /** Measures the selected {@link ColumnTopic}s, and returns the names of those in which a side failed. */
+    /** Measures the selected topics {@link #WITH_COLUMNS}, and returns the names of those in which a side failed. */
     public List<String> runColumnTopics() {
-        return measure(ColumnTopic.words().stream());
+        return measure(WITH_COLUMNS.stream());
     }
 
     private List<String> measure(Stream<String> topics) {
@@ -103,8 +108,9 @@ public record Report(
     /** Returns false if the topic failed. One that is skipped has not. */
     private boolean measure(String name) throws IOException {
         int index = ColumnTopic.words().indexOf(name);
-        if (index >= 0 && ColumnTopic.values()[index].needsRoot() && !CloudVolumes.isRoot()) {
-            progress.println("zkBench: skipped " + name + ": its volumes or cgroups need root");
+        boolean needsRoot = index >= 0 ? ColumnTopic.values()[index].needsRoot() : name.equals(ReportTopic.ILLNESSES.word());
+        if (needsRoot && !CloudVolumes.isRoot()) {
+            progress.println("zkBench: skipped " + name + ": its volumes, namespaces or cgroups need root");
             return true;
         }
         Result result = index >= 0

@@ -15,11 +15,14 @@ import org.lockstep.bench.availability.Trial;
 import org.lockstep.bench.greedy.Greed;
 import org.lockstep.bench.greedy.Greedy;
 import org.lockstep.bench.greedy.GreedyTable;
+import org.lockstep.bench.illness.IllnessTable;
+import org.lockstep.bench.illness.Illnesses;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.TableStyle;
 import org.lockstep.bench.results.Tables;
 import org.lockstep.bench.runner.Runner;
 import org.lockstep.bench.servers.ComparisonOptions;
+import org.lockstep.bench.servers.Phase;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.sizes.AtRest;
 import org.lockstep.bench.sizes.Growth;
@@ -40,7 +43,9 @@ public enum ReportTopic implements Choice {
     THREE_SERVERS,
     FSYNC_POLICIES,
     FAULTS,
+    ILLNESSES,
     REGIONS,
+    FAR_STANDBY,
     STANDBYS,
     SICK_SERVER,
     SIZES,
@@ -83,7 +88,9 @@ public enum ReportTopic implements Choice {
                 Availability.run(runner.with(ensembles.options().withOnly(Set.copyOf(requireNonNull(trials)))));
             }
             case SICK_SERVER -> Availability.run(runner.with(forSickServer(options)));
-            case SIZES -> Sizes.run(runner.with(options.withOnly(MANY_CLIENTS)));
+            case ILLNESSES -> Illnesses.run(runner);
+case FAR_STANDBY -> Availability.runFarStandby(runner);
+case SIZES -> Sizes.run(runner.with(options.withOnly(MANY_CLIENTS)));
             case GROWTH -> new Growth(runner).run();
             case IO_THREADS -> IoThreadCost.run(runner);
             case TLS -> {
@@ -103,7 +110,8 @@ public enum ReportTopic implements Choice {
         List<Score> rows = runner.board().rows();
         return switch (this) {
             case GREEDY -> GreedyTable.of(GREEDY_KINDS, rows);
-            case FSYNC_POLICIES -> Tables.columns(TableStyle.PAGE, runner.columns());
+            case ILLNESSES -> IllnessTable.of(runner);
+case FSYNC_POLICIES, FAR_STANDBY -> Tables.columns(TableStyle.PAGE, runner.columns());
             case FAULTS, REGIONS, STANDBYS -> Availability.tables(rows);
             case SICK_SERVER -> Tables.byRole(rows);
             case GROWTH -> new Growth(runner).table();
@@ -125,7 +133,9 @@ public enum ReportTopic implements Choice {
             case ONE_SERVER, SIZES, IO_THREADS, TLS -> Conditions.rounds(options, warmup);
             case THREE_SERVERS, FAULTS, REGIONS, STANDBYS, FSYNC_POLICIES ->
                 Conditions.rounds(options, warmup * Runner.ENSEMBLE_WARMUP_FACTOR);
-            case MEMORY -> "Rounds: " + options.rounds() + ".";
+            case ILLNESSES -> "Phases in seconds: calm %s, ill %s.".formatted(seconds(options.scenarios().columns().seconds(Phase.CALM)), seconds(options.scenarios().columns().seconds(Phase.ILL)));
+case FAR_STANDBY -> "Each region: %s s. Warm-up: %s s.".formatted(seconds(options.seconds()), seconds(warmup * Runner.ENSEMBLE_WARMUP_FACTOR));
+case MEMORY -> "Rounds: " + options.rounds() + ".";
             case SICK_SERVER ->
                 "Turns of %s s. Warm-up: %s s. \"After the start\" covers %s s."
                         .formatted(

@@ -14,6 +14,7 @@ import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Jvm;
 import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.servers.TlsPorts;
+import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
 
 /**
@@ -63,7 +64,12 @@ public record Contender(Runner runner, String name, Side side, String policy, bo
 
     /** @param settings changes each server's options last */
     public Service start(Jvm jvm, Consumer<ServerOptions> settings) throws IOException {
-        return new Service(this, jvm, settings);
+        return new Service(this, jvm, Place.LOOPBACK, settings);
+    }
+
+    /** Starts an ensemble with each server in its own network namespace. Needs root. */
+    public Service startOnSeparateHosts(Jvm jvm, Consumer<ServerOptions> settings) throws IOException {
+        return new Service(this, jvm, Place.SEPARATE_HOSTS, settings);
     }
 
     /** Starts servers that also have {@link Service#tlsAddresses}. */

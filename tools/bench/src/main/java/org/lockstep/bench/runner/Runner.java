@@ -140,7 +140,8 @@ public record Runner(
         DirectoryReplacement.deleteTree(directory);
     }
 
-    private void clearDirectory() throws IOException {
+    /** Deletes the data of servers that have stopped. */
+    public void clearDirectory() throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             for (Path entry : entries.toList()) {
                 DirectoryReplacement.deleteTree(entry);

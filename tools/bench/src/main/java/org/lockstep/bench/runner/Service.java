@@ -21,6 +21,7 @@ import org.lockstep.bench.servers.StartScript;
 import org.lockstep.bench.support.Background;
 import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -38,12 +39,12 @@ public final class Service implements Closeable {
     private final EnsembleProcesses ensemble;
     private @Nullable String logName;
 
-    Service(Contender contender, Jvm plainJvm, Consumer<ServerOptions> settings) throws IOException {
+    Service(Contender contender, Jvm plainJvm, Place place, Consumer<ServerOptions> settings) throws IOException {
         this.contender = contender;
         Side side = contender.side();
         int size = contender.options().servers();
         jvm = StartScript.asStarted(side, plainJvm, size > 1, contender.directory());
-        ensemble = side.stopped(contender.directory(), size, contender.policy(), jvm, settings);
+        ensemble = side.stopped(contender.directory(), size, place, contender.policy(), jvm, settings);
         servers = ensemble.servers();
         try {
             ensemble.start();
@@ -94,6 +95,15 @@ public final class Service implements Closeable {
 
     public boolean isServing() {
         return servers.stream().allMatch(ServerProcess::isServing);
+    }
+
+    /** Lockstep has no leader; its member of rank 0 reports that mode. */
+    public int leader() throws IOException {
+        int leader = ensemble.leader(ServerProcess.PATIENCE);
+        if (leader < 0) {
+            throw new IOException("no server reports the mode leader:\n" + ensemble.logTails());
+        }
+        return leader;
     }
 
     /** The high half of the latest zxid: Lockstep's view, or Apache ZooKeeper's epoch. */

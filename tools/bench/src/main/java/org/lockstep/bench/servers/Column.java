@@ -31,6 +31,15 @@ public enum Column implements Choice {
         return title;
     }
 
+    /** For a table that compares systems rather than fsync policies. */
+    public String shortTitle() {
+        return switch (this) {
+            case APACHE -> "ZooKeeper";
+            case LOCKSTEP -> side.title();
+            default -> title;
+        };
+    }
+
     public Side side() {
         return side;
     }

@@ -3,7 +3,7 @@ package org.lockstep.bench.servers;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.support.Choice;
 
-/** The parts of a run on a churning tree and of one on a small installation, each in their order. */
+/** The parts of a run on a churning tree, on a small installation and beside a fault, each in their order. */
 @NullMarked
 public enum Phase implements Choice {
     WARM_UP(15, "unmeasured saturated load for the JIT compiler; twice as long in cloud-three"),
@@ -26,7 +26,10 @@ public enum Phase implements Choice {
     SESSIONS(5, "1,000 sessions that only ping"),
     SATURATE(0, "unmeasured saturated load, after which rate-200 and writer run again (small)"),
     STANDALONE(0, "a standalone server without clients (small)"),
-    LIMITED_200(15, "as rate-200 (small-limited)");
+    LIMITED_200(15, "as rate-200 (small-limited)"),
+    CALM(15, "unmeasured load at 200 requests a second before the fault"),
+    ILL(120, "that load, from the onset of the illness (illnesses)"),
+    FROZEN(45, "that load beside frozen watchers, whose sessions expire after 40 s (fleets)");
 
     private final double defaultSeconds;
     private final String description;

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -47,16 +48,19 @@ public enum Side {
 
     /** A server with an empty data directory below {@code parent} that is yet to be started. */
     public ServerProcess stopped(Path parent, String policy, Jvm jvm) throws IOException {
-        return stopped(parent, 1, policy, jvm, options -> {}).server(0);
+        return stopped(parent, 1, Place.LOOPBACK, policy, jvm, options -> {}).server(0);
     }
 
     /** Likewise a standalone server, or an ensemble with ZooKeeper's timings. {@code more} changes each server's options last. */
-    public EnsembleProcesses stopped(Path parent, int servers, String policy, Jvm jvm, Consumer<ServerOptions> more) throws IOException {
+    public EnsembleProcesses stopped(Path parent, int servers, Place place, String policy, Jvm jvm, Consumer<ServerOptions> more)
+            throws IOException {
         Path directory = Files.createTempDirectory(parent, name().toLowerCase(Locale.ROOT));
-        return EnsembleProcesses.standaloneOrEnsemble(kind, servers, directory, options -> {
+        Consumer<ServerOptions> all = options -> {
             jvm.apply(options);
             settings(policy).forEach(options::set);
             more.accept(options);
-        });
+        };
+        return place == Place.LOOPBACK ? EnsembleProcesses.standaloneOrEnsemble(kind, servers, directory, all)
+                : new EnsembleProcesses(kind, servers, place, directory, all);
     }
 }

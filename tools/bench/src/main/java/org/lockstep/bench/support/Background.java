@@ -30,6 +30,10 @@ public final class Background<T> {
         });
     }
 
+    public boolean isDone() {
+        return task.isDone();
+    }
+
     /** Waits for the result, and passes a failure on. */
     public T join() throws IOException {
         try {
