@@ -92,9 +92,20 @@ class ListenerRestartTest {
     }
 
     @Test
-    void theLastReleaseHandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
+    void theLastReleaseHandsItsClientsOverAndTakesThemBack() throws Exception {
         Release old = Release.latest();
-        takeOverFrom(old);
+        takeOverFrom(old, 5);
+        workerComesAndGoes();
+        assertEquals(KEPT, server.finish(server.takeOver(old::install)));
+        assertEquals(KEPT, server.finish(server.takeOver()));
+        assertKeptAndNothingRepeats();
+    }
+
+    @Tag("release")
+    @Test
+    void aReleaseOfLevel4HandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
+        Release old = Release.lastOfLevel4();
+        takeOverFrom(old, 4);
         assertEquals(KEPT, server.finish(server.takeOver(old::install)));
         assertEquals(KEPT, server.finish(server.takeOver(options -> options.set("featureLevel", "5"))));
         Await.until("the new level", () -> server.current().log().contains("Feature level 5 is active"));
@@ -109,18 +120,18 @@ class ListenerRestartTest {
     @Tag("release")
     @Test
     void aReleaseOfLevel3HandsItsClientsOverAndTheNewLevelEndsTheRepeats() throws Exception {
-        takeOverFrom(Release.lastOfLevel3());
+        takeOverFrom(Release.lastOfLevel3(), 4);
         Await.until("the new level", () -> server.current().log().contains("Feature level 4 is active"));
         assertKeptAndNothingRepeats();
     }
 
-    private void takeOverFrom(Release old) throws Exception {
+    private void takeOverFrom(Release old, int featureLevel) throws Exception {
         AtomicInteger starts = new AtomicInteger();
         server = new RestartableServer(directory, options -> {
             if (starts.getAndIncrement() == 0) {
                 old.install(options);
             } else {
-                options.set("featureLevel", "4");
+                options.set("featureLevel", Integer.toString(featureLevel));
             }
         });
         startAndListen();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.Cleanup;
 import org.lockstep.compat.migration.CopiedEnsemble.Client;
@@ -262,10 +264,16 @@ class DiskSnapshotsTest {
         ensemble.assertMovedAside(4, 5, 6);
     }
 
+    /** Level 5 changed how servers recognize restored disks. */
+    static List<Release> releasesWithoutAndWithLevel5() throws Exception {
+        return List.of(Release.lastOfLevel4(), Release.latest());
+    }
+
     @Tag("release")
-    @Test
-    void lastReleasesCopiesServeUnderThisBuild() throws Exception {
-        start(Kind.LOCKSTEP, 3, 1, Release.latest()::install);
+    @ParameterizedTest
+    @MethodSource("releasesWithoutAndWithLevel5")
+    void anEarlierReleasesCopiesServeUnderThisBuild(Release old) throws Exception {
+        start(Kind.LOCKSTEP, 3, 1, old::install);
         Client unaware = ensemble.newClient(1);
         ensemble.copyInTurn(4, 1, 2, 3);
         ensemble.write(1, "lost");
@@ -282,9 +290,10 @@ class DiskSnapshotsTest {
     }
 
     @Tag("release")
-    @Test
-    void copiesOfOneViewServeUnderMixedReleases() throws Exception {
-        start(Kind.LOCKSTEP, 3, 0, Release.latest()::install);
+    @ParameterizedTest
+    @MethodSource("releasesWithoutAndWithLevel5")
+    void copiesOfOneViewServeUnderMixedReleases(Release old) throws Exception {
+        start(Kind.LOCKSTEP, 3, 0, old::install);
         ensemble.kill(1, 2, 3);
         ensemble.copy(1, 2, 3);
         ensemble.start(1, 2, 3);

@@ -162,6 +162,21 @@ class EnsembleUpgradeTest {
     @Test
     void aRollingUpgradeFromTheLastReleaseAndTheWayBackLoseNothing() throws Exception {
         start(Release.latest());
+        awaitFeatureLevel(5);
+        startClients();
+        replace(0, Stop.WIPE, Build.NEW);
+        replace(1, Stop.KILL, Build.NEW);
+        writeThroughEveryServer();
+        replace(2, Stop.CLEAN, Build.NEW);
+        replace(0, Stop.KILL, Build.OLD);
+        replace(1, Stop.CLEAN, Build.OLD);
+        assertNothingLost();
+    }
+
+    @Tag("release")
+    @Test
+    void aRollingUpgradeAtLevel4AndTheWayBackLoseNothing() throws Exception {
+        start(Release.lastOfLevel4());
         awaitFeatureLevel(4);
         startClients();
         replace(0, Stop.WIPE, Build.NEW);

@@ -64,6 +64,11 @@ public record Release(String commit, Path home) {
         return all().get(3);
     }
 
+    /** The last release that lacks feature level 5. */
+    public static Release lastOfLevel4() throws IOException, InterruptedException {
+        return all().get(4);
+    }
+
     public static Release latest() throws IOException, InterruptedException {
         return build("../.ci/build-releases", "--last").get(0);
     }

@@ -97,7 +97,7 @@ class RestoreAdviceTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void mixedReleasesWaitForRecovery(int oldServer) throws Exception {
-        restoreCopiesOfDifferentAges(Release.latest()::install);
+        restoreCopiesOfDifferentAges(Release.lastOfLevel4()::install);
         for (int id : ensemble.all()) {
             if (id != oldServer) {
                 Release.installThisBuild(ensemble.options(id));
