@@ -92,27 +92,25 @@ class ListenerRestartTest {
     }
 
     @Test
-    void theLastReleaseHandsItsClientsOverAndTakesThemBack() throws Exception {
-        Release old = Release.latest();
-        takeOverFrom(old, 5);
-        workerComesAndGoes();
-        assertEquals(KEPT, server.finish(server.takeOver(old::install)));
-        assertEquals(KEPT, server.finish(server.takeOver()));
-        assertKeptAndNothingRepeats();
+    void theLastReleaseHandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
+        handOverBothWaysAndActivate(Release.latest(), 5);
     }
 
     @Tag("release")
     @Test
     void aReleaseOfLevel4HandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
-        Release old = Release.lastOfLevel4();
-        takeOverFrom(old, 4);
+        handOverBothWaysAndActivate(Release.lastOfLevel4(), 4);
+    }
+
+    private void handOverBothWaysAndActivate(Release old, int oldLevel) throws Exception {
+        takeOverFrom(old, oldLevel);
         assertEquals(KEPT, server.finish(server.takeOver(old::install)));
-        assertEquals(KEPT, server.finish(server.takeOver(options -> options.set("featureLevel", "5"))));
-        Await.until("the new level", () -> server.current().log().contains("Feature level 5 is active"));
+        assertEquals(KEPT, server.finish(server.takeOver(options -> options.set("featureLevel", "6"))));
+        Await.until("the new level", () -> server.current().log().contains("Feature level 6 is active"));
         assertKeptAndNothingRepeats();
 
         String refusal = server.takeOver(old::install).awaitStatus();
-        assertTrue(refusal.contains("lockstep-7 was written by another version"), refusal);
+        assertTrue(refusal.contains("lockstep-8 was written by another version"), refusal);
         workerComesAndGoes();
         assertEquals(2, connections.get());
     }

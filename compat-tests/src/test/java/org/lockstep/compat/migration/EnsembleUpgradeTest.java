@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.ensemble.core.SharedSettings.LEVEL_MAX;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.lockstep.compat.clients.Cleanup;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.files.FeatureLevelMark;
 
 /** The procedures of docs/upgrading.md for three servers, with the real earlier releases. */
 @Tag("slow")
@@ -161,23 +163,18 @@ class EnsembleUpgradeTest {
 
     @Test
     void aRollingUpgradeFromTheLastReleaseAndTheWayBackLoseNothing() throws Exception {
-        start(Release.latest());
-        awaitFeatureLevel(5);
-        startClients();
-        replace(0, Stop.WIPE, Build.NEW);
-        replace(1, Stop.KILL, Build.NEW);
-        writeThroughEveryServer();
-        replace(2, Stop.CLEAN, Build.NEW);
-        replace(0, Stop.KILL, Build.OLD);
-        replace(1, Stop.CLEAN, Build.OLD);
-        assertNothingLost();
+        upgradeGoBackAndActivate(Release.latest(), 5);
     }
 
     @Tag("release")
     @Test
     void aRollingUpgradeAtLevel4AndTheWayBackLoseNothing() throws Exception {
-        start(Release.lastOfLevel4());
-        awaitFeatureLevel(4);
+        upgradeGoBackAndActivate(Release.lastOfLevel4(), 4);
+    }
+
+    private void upgradeGoBackAndActivate(Release release, int oldLevel) throws Exception {
+        start(release);
+        awaitFeatureLevel(oldLevel);
         startClients();
         replace(0, Stop.WIPE, Build.NEW);
         replace(1, Stop.KILL, Build.NEW);
@@ -185,15 +182,15 @@ class EnsembleUpgradeTest {
         replace(2, Stop.CLEAN, Build.NEW);
         replace(0, Stop.KILL, Build.OLD);
         for (ServerProcess server : ensemble.servers()) {
-            assertFalse(Files.exists(server.dataDir().resolve("lockstep-7")), "activated too early");
+            assertEquals(oldLevel, FeatureLevelMark.read(server.dataDir()), "activated too early");
         }
 
-        options.get(0).set("featureLevel", "5");
+        options.get(0).set("featureLevel", Integer.toString(LEVEL_MAX));
         replace(0, Stop.CLEAN, Build.NEW);
-        awaitFeatureLevel(5);
+        awaitFeatureLevel(LEVEL_MAX);
         assertWorking();
         assertNothingLost();
-        assertOldReleaseIsShutOut(5);
+        assertOldReleaseIsShutOut(LEVEL_MAX);
     }
 
     /** The releases feed a session's end into the rolling digest in different orders, and server 1 applies it late. */

@@ -40,8 +40,11 @@ public record SharedSettings(
     /** The first level at which views carry a {@link Lineage}. */
     public static final int LEVEL_HISTORIES = 5;
 
+    /** The first level at which a large session can lose its ephemerals in several log entries. */
+    public static final int LEVEL_SESSION_STEPS = 6;
+
     /** The highest level that this build supports. */
-    public static final int LEVEL_MAX = 5;
+    public static final int LEVEL_MAX = 6;
 
     public static final int DEFAULT_JOURNAL_BYTES = 8 << 20;
 
