@@ -104,6 +104,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean inputEnded;
     private boolean allowsLargeMultiReads;
     private boolean knowsReadOnly = true;
+    private Refusal lastRefusal;
     private Object attachment;
     private List<Id> identities = List.of();
     private Certificate[] certificates;
@@ -172,7 +173,13 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     /** Counts a refusal of this client; returns {@code kind}, for the line in the {@link ClientLog}. */
     public Refusal refused(Refusal kind) {
+        lastRefusal = kind;
         return reception.refusals().add(kind);
+    }
+
+    /** The last refusal that was counted for this client, or null. */
+    public Refusal lastRefusal() {
+        return lastRefusal;
     }
 
     /** Whatever the reception ties to this connection. */

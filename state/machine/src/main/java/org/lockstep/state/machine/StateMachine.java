@@ -546,6 +546,12 @@ public final class StateMachine {
         return session == null ? null : session.owner;
     }
 
+    /** As {@link Session#clientHost}; also null when there is no such session. */
+    public String clientHost(long sessionId) {
+        Session session = store.sessions.get(sessionId);
+        return session == null ? null : session.clientHost;
+    }
+
     /** The clients of these processes can see no later write until they attach their sessions again. */
     public void noteDisconnected(Predicate<SessionOwner> hasEnded) {
         store.forEachSession(sessionId -> {

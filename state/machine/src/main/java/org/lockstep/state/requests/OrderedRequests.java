@@ -119,7 +119,7 @@ public final class OrderedRequests {
         } else if (command.opcode == OpCode.CLOSE_SESSION || command.opcode == OpCode.EXPIRE_SESSION) {
             sessionWrites.announceClosed(command.sessionId);
         } else if (command.opcode == OpCode.ATTACH_SESSION || command.opcode == OpCode.CREATE_SESSION) {
-            sessionWrites.announceAttached(command.sessionId);
+            sessionWrites.announceAttached(command.sessionId, caller.identities());
         }
         keeper.afterRequest();
         QuotaExcess excess = tree.quotas.takeExcess();

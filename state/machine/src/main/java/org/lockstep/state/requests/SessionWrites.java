@@ -2,12 +2,14 @@ package org.lockstep.state.requests;
 
 import org.lockstep.state.Owner;
 import org.lockstep.state.Turn;
+import org.lockstep.state.acl.Identities;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.state.sessions.SessionListener;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.state.tree.NodeStore;
 import org.lockstep.state.tree.Tree;
 import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.Id;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
@@ -145,8 +147,10 @@ public final class SessionWrites {
         return ErrorCode.OK;
     }
 
-    void announceAttached(long sessionId) {
-        listener.sessionAttached(sessionId, store.sessions.get(sessionId).owner);
+    void announceAttached(long sessionId, Identities client) {
+        Session session = store.sessions.get(sessionId);
+        session.clientHost = client.ids().stream().filter(id -> "ip".equals(id.scheme())).findFirst().map(Id::id).orElse(null);
+        listener.sessionAttached(sessionId, session.owner);
     }
 
     void announceClosed(long sessionId) {

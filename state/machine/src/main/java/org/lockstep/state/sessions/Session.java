@@ -23,6 +23,8 @@ public final class Session {
 
     /** What this session adds to the {@code ContentDigest}. */
     public long contentHash;
+    /** The IP address of its last handshake, for the log. Null if this process has not applied that. */
+    public String clientHost;
     /** In the order in which they came, as far as this process has seen that. */
     private Set<String> ephemerals = Set.of();
     /** What the paths of the ephemerals take, by {@link HeapShare#costBytes}. */
