@@ -231,7 +231,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         return context.channel().isWritable();
     }
 
-    /** Bytes accepted for this client that its socket has not taken yet. */
+    /** The memory that this client's output takes until its socket has accepted it. */
+    public long outputMemoryBytes() {
+        return output.memoryBytes();
+    }
+
+    /** At least the bytes accepted for this client that its socket has not taken yet: flushed buffers count in full. */
     public long pendingOutputBytes() {
         return output.pendingBytes();
     }
@@ -328,7 +333,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     /** Appends a watch event; {@code zxid} is that of the change, -1 for the catch-up events of setWatches. */
     public void event(int type, String path, long zxid) {
         if (!isOver()) {
-            output.frame(scratch.event(type, path, zxid));
+            output.event(scratch.event(type, path, zxid));
         }
     }
 
@@ -376,7 +381,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         output.sendAhead(bytes);
     }
 
-    /** Hands what was gathered to the socket. */
+    /** Hands what was gathered to the socket, now or as soon as that has sent its earlier output. */
     public void flush() {
         output.flush();
     }
@@ -422,7 +427,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (isOver()) {
             return;
         }
-        flush();
+        output.flushNow();
         phase = Phase.CLOSING;
         onClientClosed = clientClosed;
         discardedInput = input.hasQueuedFrames();
@@ -439,8 +444,16 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (phase != Phase.DETACHED) {
             phase = Phase.CLOSING;
             onClientClosed = null;
-            output.discard();
-            context.close();
+            output.close();
+        }
+    }
+
+    /** As {@link #close}, but frees the unsent output at once, also under TLS. */
+    public void abort() {
+        if (phase != Phase.DETACHED) {
+            phase = Phase.CLOSING;
+            onClientClosed = null;
+            output.abort();
         }
     }
 
@@ -498,7 +511,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
      * @param done receives the socket on the main event loop, or null if it was lost
      */
     public void detach(JuteWriter unanswered, Consumer<DetachedSocket> done) {
-        flush();
+        output.flushNow();
         if (!isOpen()) {
             done.accept(null);
             return;

@@ -1,6 +1,7 @@
 package org.lockstep.wire.door;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -9,6 +10,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +20,19 @@ import org.lockstep.wire.JuteWriter;
  * The output of a {@link ClientConnection}, which documents the operations. Frames are gathered in one buffer, so a
  * burst of replies costs one system call. While output is held, they are gathered but not sent. Runs on the main event
  * loop.
+ *
+ * <p>While the socket is congested, a flush is put off and the buffer keeps filling. Otherwise each small frame for a
+ * client that does not read would keep a buffer of its own.
  */
 @NullMarked
 final class ConnectionOutput {
     private static final int INITIAL_BYTES = 2048;
+    /** Small, because one write can cause an event for every connection. */
+    private static final int INITIAL_EVENT_BYTES = 128;
+    /** A socket is congested if its pending buffers take this much. */
+    private static final int CONGESTED_BYTES = 8 * 1024;
+    /** A congested socket gets buffers of this size, which is that of a full TLS record. */
+    private static final int CHUNK_BYTES = 16 * 1024;
     /** This much goes to the socket even within a burst, so that its water marks notice a client that does not read. */
     private static final int GATHERED_BYTES_MAX = 256 * 1024;
 
@@ -35,6 +46,8 @@ final class ConnectionOutput {
     private final FramesInDoubt inDoubt = new FramesInDoubt();
     private @Nullable ByteBuf gathered;
     private boolean held;
+    private boolean awaitsDrain;
+    private boolean aborted;
     private long flushedBytes;
     private boolean halfClosed;
 
@@ -46,9 +59,17 @@ final class ConnectionOutput {
     }
 
     long pendingBytes() {
-        long gatheredBytes = gathered == null ? 0 : gathered.readableBytes();
+        return socketBytes() + (gathered == null ? 0 : gathered.readableBytes());
+    }
+
+    long memoryBytes() {
+        return aborted ? 0 : socketBytes() + (gathered == null ? 0 : BufferSizes.of(gathered));
+    }
+
+    /** The memory of the buffers that wait for the socket. */
+    private long socketBytes() {
         ChannelOutboundBuffer sending = context.channel().unsafe().outboundBuffer();
-        return sending == null ? gatheredBytes : gatheredBytes + sending.totalPendingWriteBytes();
+        return sending == null ? 0 : sending.totalPendingWriteBytes();
     }
 
     long unsentBytes() {
@@ -68,22 +89,27 @@ final class ConnectionOutput {
 
     /** Returns the buffer, with room for this many more bytes. */
     ByteBuf reserve(int bytes) {
-        if (gathered != null && gathered.readableBytes() + bytes > GATHERED_BYTES_MAX) {
+        return reserve(bytes, INITIAL_BYTES);
+    }
+
+    private ByteBuf reserve(int bytes, int initialBytes) {
+        int limit = awaitsDrain && !held ? CHUNK_BYTES : GATHERED_BYTES_MAX;
+        if (gathered != null && gathered.readableBytes() + bytes > limit) {
             if (held) {
                 onHeldFull.run();
             } else {
-                flush();
+                flushNow();
             }
         }
         if (gathered == null) {
-            gathered = context.alloc().directBuffer(Math.max(INITIAL_BYTES, bytes));
+            gathered = context.alloc().directBuffer(Math.max(initialBytes, bytes));
         }
         return gathered.ensureWritable(bytes);
     }
 
-    /** Appends a frame that has its length prefix. */
-    void frame(JuteWriter frame) {
-        reserve(frame.length()).writeBytes(frame.array(), 0, frame.length());
+    /** Appends an event's frame, which has its length prefix. */
+    void event(JuteWriter frame) {
+        reserve(frame.length(), held ? INITIAL_BYTES : INITIAL_EVENT_BYTES).writeBytes(frame.array(), 0, frame.length());
         stats.sentCount++;
     }
 
@@ -124,6 +150,26 @@ final class ConnectionOutput {
     }
 
     void flush() {
+        if (gathered == null || held) {
+            return;
+        }
+        if (gathered.readableBytes() >= CHUNK_BYTES || socketBytes() < CONGESTED_BYTES) {
+            flushNow();
+        } else if (!awaitsDrain) {
+            awaitsDrain = true;
+            context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(this::onDrained);
+        }
+    }
+
+    private void onDrained(Future<?> written) {
+        awaitsDrain = false;
+        if (written.isSuccess()) {
+            flushNow();
+        }
+    }
+
+    /** Flushes even if the socket is congested. */
+    void flushNow() {
         if (gathered != null && !held && gathered.isReadable()) {
             ByteBuf out = gathered;
             gathered = null;
@@ -139,7 +185,7 @@ final class ConnectionOutput {
     // ---- held output
 
     void hold() {
-        flush();
+        flushNow();
         held = true;
     }
 
@@ -168,7 +214,8 @@ final class ConnectionOutput {
         }
         int bytes = inDoubt.settledBytes(gathered);
         if (bytes > 0) {
-            ByteBuf out = context.alloc().directBuffer(bytes);
+            // Tiny buffers would fill the heap with their objects before they reach the limit on direct memory.
+            ByteBuf out = context.alloc().directBuffer(Math.max(INITIAL_BYTES, bytes));
             inDoubt.cut(gathered, bytes, out);
             send(out);
         }
@@ -191,6 +238,21 @@ final class ConnectionOutput {
             gathered.release();
             gathered = null;
         }
+    }
+
+    void close() {
+        if (awaitsDrain) {
+            flushNow(); // the socket may only have been waiting for its I/O thread
+        }
+        discard();
+        context.close();
+    }
+
+    /** Bypasses the TLS handler, which would keep the pending output for seconds while it tries to send its alert. */
+    void abort() {
+        aborted = true;
+        discard();
+        requireNonNullElse(context.pipeline().firstContext(), context).close();
     }
 
     void closeAfterFlush() {

@@ -19,6 +19,8 @@ final class IoThreadReader extends ChannelInboundHandlerAdapter {
      * Larger input stays in direct memory, where it causes no garbage and cannot fill the heap while it waits.
      */
     private static final int HEAP_BYTES_MAX = 4 << 10;
+    /** The objects that carry a read to the main thread, however few bytes it has. */
+    private static final int READ_OVERHEAD_BYTES = 192;
 
     /** The result of one pass over the socket. It may hold no complete frame. */
     static final class Read {
@@ -56,8 +58,9 @@ final class IoThreadReader extends ChannelInboundHandlerAdapter {
             pending = new Read();
         }
         int bytes = input.readableBytes();
-        pending.socketBytes += bytes;
-        readSwitch.sent(bytes);
+        int chargedBytes = READ_OVERHEAD_BYTES + (bytes <= HEAP_BYTES_MAX ? bytes : input.capacity());
+        pending.socketBytes += chargedBytes;
+        readSwitch.sent(chargedBytes);
         splitter.split(bytes <= HEAP_BYTES_MAX ? moveToHeap(input) : input, pending.frames);
     }
 

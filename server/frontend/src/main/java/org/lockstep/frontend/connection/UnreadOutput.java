@@ -88,7 +88,7 @@ public final class UnreadOutput {
     }
 
     private void note(Connection connection) {
-        long bytes = connection.channel.pendingOutputBytes();
+        long bytes = connection.channel.outputMemoryBytes();
         totalBytes += bytes - connection.unreadBytes;
         connection.unreadBytes = bytes;
     }
@@ -116,7 +116,7 @@ public final class UnreadOutput {
         LOG.warn(connection.channel.refused(Refusal.UNREAD_OUTPUT),
                 "Closing {} of session 0x{}: the client is not reading, and {} bytes are queued for it, {}",
                 connection.channel.remoteAddress(), Long.toHexString(connection.sessionId()), connection.unreadBytes, why);
-        connection.channel.close();
+        connection.channel.abort();
         closed(connection);
     }
 }
