@@ -138,6 +138,19 @@ class PeerFormatsTest {
     }
 
     @Test
+    void messagesOfProtocolVersion7() throws Exception {
+        Message report = new Message.Lag(Map.of(2, StandbyReason.LOW_DISK, 3, StandbyReason.RELAPSED));
+        verify(GoldenFile.of("peer-messages", 7), List.of(report));
+
+        assertEquals(report, ProtocolVersions.translate(report, 7));
+        for (int version = 3; version <= 6; version++) {
+            assertEquals(
+                    new Message.Lag(Map.of(2, StandbyReason.PINNED, 3, StandbyReason.STALLED)),
+                    ProtocolVersions.translate(report, version));
+        }
+    }
+
+    @Test
     void eachMessageIsSentOnlyInVersionsThatHaveIt() {
         for (Message message : clockMessages()) {
             assertEquals(message, ProtocolVersions.translate(message, 4));

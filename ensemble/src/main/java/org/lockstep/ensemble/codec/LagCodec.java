@@ -22,7 +22,9 @@ final class LagCodec {
             StandbyReason.UNREACHABLE,
             StandbyReason.PINNED,
             StandbyReason.STOPPING,
-            StandbyReason.SLOW_DISK);
+            StandbyReason.SLOW_DISK,
+            StandbyReason.LOW_DISK,
+            StandbyReason.RELAPSED);
 
     private LagCodec() {}
 

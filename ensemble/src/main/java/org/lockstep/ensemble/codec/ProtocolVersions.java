@@ -17,22 +17,27 @@ import org.lockstep.ensemble.core.ViewRecord;
  * clock readings, the progress in a promise, the position in a join request, short streams, and the views and
  * settings of feature level 3. Version 5 adds the views of feature level 4, the promise after an orderly stop, and what
  * concerns slow disks. Version 6 adds the views of feature level 5, histories, the extent in a promise, and obstacles.
+ * Version 7 adds the views of feature level 6, and the standby reasons for a low disk and a relapse.
  */
 @NullMarked
 public final class ProtocolVersions {
     public static final int OLDEST = 2;
-    public static final int NEWEST = 6;
+    public static final int NEWEST = 7;
 
     private static final int WITH_SETTINGS = 3;
     private static final int WITH_CLOCKS = 4;
     private static final int WITH_TABLES = 4;
     private static final int WITH_SESSION_PROGRESS = 5;
     private static final int WITH_HISTORIES = 6;
+    private static final int WITH_SESSION_STEPS = 7;
 
     private ProtocolVersions() {}
 
     /** The oldest version in which a server can take part in an ensemble at this feature level. */
     public static int neededAt(int featureLevel) {
+        if (featureLevel >= SharedSettings.LEVEL_SESSION_STEPS) {
+            return WITH_SESSION_STEPS;
+        }
         if (featureLevel >= SharedSettings.LEVEL_HISTORIES) {
             return WITH_HISTORIES;
         }
@@ -54,6 +59,24 @@ public final class ProtocolVersions {
         if (view != null && neededAt(view.featureLevel()) > version) {
             return null;
         }
+        if (message instanceof Message.Lag lag) {
+            Map<Integer, StandbyReason> reasons = new TreeMap<>(lag.reasons());
+            reasons.replaceAll((serverId, reason) -> translate(reason, version));
+            return version >= WITH_SETTINGS ? new Message.Lag(reasons) : null;
+        }
+        return version >= WITH_HISTORIES ? message : translateVersion6(message, version);
+    }
+
+    private static StandbyReason translate(StandbyReason reason, int version) {
+        return switch (reason) {
+            case LOW_DISK -> StandbyReason.PINNED;
+            case RELAPSED -> StandbyReason.STALLED;
+            case SLOW_DISK -> version >= WITH_SESSION_PROGRESS ? reason : StandbyReason.BUSY;
+            default -> reason;
+        };
+    }
+
+    private static @Nullable Message translateVersion6(Message message, int version) {
         if (message instanceof Message.Status status) {
             return new Message.Status(
                     status.liveViewId(), status.decidedViewId(), status.blank(), status.cutOff(), status.answers());
@@ -79,11 +102,6 @@ public final class ProtocolVersions {
         if (message instanceof Message.CommitLimit) {
             return null;
         }
-        if (message instanceof Message.Lag lag && lag.reasons().containsValue(StandbyReason.SLOW_DISK)) {
-            Map<Integer, StandbyReason> reasons = new TreeMap<>(lag.reasons());
-            reasons.replaceAll((serverId, reason) -> reason == StandbyReason.SLOW_DISK ? StandbyReason.BUSY : reason);
-            return translate(new Message.Lag(reasons), version);
-        }
         if (version >= WITH_CLOCKS) {
             return message;
         }
@@ -102,9 +120,7 @@ public final class ProtocolVersions {
         if (message instanceof Message.Lease lease) {
             return new Message.Lease(lease.asked(), lease.granted(), lease.grantedTo());
         }
-        boolean tooNew = message instanceof Message.Settings
-                || message instanceof Message.Ping
-                || message instanceof Message.Lag;
+        boolean tooNew = message instanceof Message.Settings || message instanceof Message.Ping;
         return tooNew ? null : message;
     }
 

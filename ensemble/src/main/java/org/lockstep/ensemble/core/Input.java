@@ -43,6 +43,14 @@ public sealed interface Input {
      */
     record Found(Position stable, boolean endsView, Position lastApplied) implements Input {}
 
+    /**
+     * What this server does about its low disk. It may come before the first tick, and holds until the next one.
+     *
+     * @param leavesView be a member only if there would be no view otherwise
+     * @param stopsFollowing outside the view, take no more of the log and serve nobody, but keep voting
+     */
+    record LowDisk(boolean leavesView, boolean stopsFollowing) implements Input {}
+
     /** The connection to a server was made or lost. */
     record Connection(int serverId, boolean up) implements Input {}
 

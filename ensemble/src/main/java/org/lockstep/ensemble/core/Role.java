@@ -144,9 +144,13 @@ public sealed interface Role {
 
         @Override
         public String nextStep() {
-            return reason.isVoluntary()
-                    ? ""
-                    : "It rejoins once it keeps up. If this lasts, check its disk and network.";
+            return switch (reason) {
+                case PINNED, STOPPING -> "";
+                case LOW_DISK -> "Free up disk space. It rejoins by itself.";
+                case RELAPSED ->
+                    "It rejoins after a longer wait, or at once if it is needed. Check its log, CPU, disk and network.";
+                default -> "It rejoins once it keeps up. If this lasts, check its disk and network.";
+            };
         }
 
         @Override

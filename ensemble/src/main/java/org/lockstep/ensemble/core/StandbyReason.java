@@ -13,7 +13,9 @@ public enum StandbyReason {
     UNREACHABLE("it cannot reach every member, or lost a link recently"),
     PINNED("its configuration has standby=true"),
     STOPPING("it is shutting down"),
-    SLOW_DISK("its disk is much slower than those of the members");
+    SLOW_DISK("its disk is much slower than those of the members"),
+    LOW_DISK("its disk is nearly full"),
+    RELAPSED("it failed or lagged again soon after it returned");
 
     private final String description;
 
@@ -23,7 +25,7 @@ public enum StandbyReason {
 
     /** Whether a voter that reports this reason, or none, can be relied on to replace a member. */
     public static boolean allowsSpare(@Nullable StandbyReason reason) {
-        return reason != STOPPING && reason != UNREACHABLE;
+        return reason != STOPPING && reason != UNREACHABLE && reason != LOW_DISK;
     }
 
     /** One word, for metrics. */
@@ -38,6 +40,6 @@ public enum StandbyReason {
 
     /** Whether the server asked for it. */
     public boolean isVoluntary() {
-        return this == PINNED || this == STOPPING;
+        return this == PINNED || this == STOPPING || this == LOW_DISK;
     }
 }

@@ -20,7 +20,9 @@ public enum WaitReason {
     /** It lacks a majority, and reaches voters whose data is from another history. */
     OTHER_HISTORY,
     /** Another history serves, but this server's could too, because the two have different voters. */
-    OTHER_HISTORY_SERVES;
+    OTHER_HISTORY_SERVES,
+    /** It has stopped following the log, because its disk is nearly full. */
+    LOW_DISK;
 
     String nextStep() {
         return switch (this) {
@@ -39,6 +41,7 @@ public enum WaitReason {
                         + " take writes. Stop the servers of the history that you do not want, and move lockstep-3"
                         + " out of their dataDir and dataLogDir (docs/backup.md).";
             case CLONED_DISK -> "Give it a data directory of its own.";
+            case LOW_DISK -> "Free up disk space, or delete znodes. It returns by itself.";
         };
     }
 }

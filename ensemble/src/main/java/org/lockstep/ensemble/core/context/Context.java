@@ -4,6 +4,7 @@ import java.util.List;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Effects;
 import org.lockstep.ensemble.core.EnsembleOptions;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.time.RunningClock;
@@ -31,6 +32,7 @@ public final class Context {
     public final RunningClock awake = new RunningClock(0);
     /** Real time, which never runs back. A member's own lease ends by it. */
     public long now;
+    public Input.LowDisk lowDisk = new Input.LowDisk(false, false);
     private long elapsedNanos;
 
     public Context(MemberId self, EnsembleOptions options) {

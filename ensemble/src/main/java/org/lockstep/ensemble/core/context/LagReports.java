@@ -5,6 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.StandbyReason;
 
@@ -36,6 +37,9 @@ public final class LagReports {
     public @Nullable StandbyReason ownWish() {
         if (stopping) {
             return StandbyReason.STOPPING;
+        }
+        if (context.lowDisk.leavesView()) {
+            return StandbyReason.LOW_DISK;
         }
         return context.options.lag().pinned() ? StandbyReason.PINNED : null;
     }
@@ -80,6 +84,24 @@ public final class LagReports {
     /** Whether that server says that it is shutting down. */
     public boolean isStopping(int serverId) {
         return of(serverId, serverId) == StandbyReason.STOPPING;
+    }
+
+    /**
+     * How many spares would be better members than one that has this wish. A stopping member takes any. One with a low
+     * disk remains a spare itself, so it would take turns with a spare that keeps failing.
+     */
+    public int successorsFor(@Nullable StandbyReason wish) {
+        if (wish == StandbyReason.LOW_DISK) {
+            return (int) context.peers.spares().stream().filter(this::isReliable).count();
+        }
+        return wish == StandbyReason.STOPPING ? context.peers.spares().size() : 0;
+    }
+
+    private boolean isReliable(MemberId spare) {
+        StandbyReason reason = of(spare.serverId(), spare.serverId());
+        return StandbyReason.allowsSpare(reason)
+                && reason != StandbyReason.RELAPSED
+                && !context.peers.hasFailedToJoin(spare);
     }
 
     private boolean isFresh(long at) {

@@ -159,13 +159,12 @@ final class LagWatch {
     }
 
     /**
-     * A member that is stopping may hand over to a standby, because it still votes meanwhile. Any other volunteer stays
-     * if a pending change of voters needs it, or it would be admitted again at once.
+     * A volunteer may hand over to a standby, because it still votes meanwhile. Unless it is stopping, it stays if a
+     * pending change of voters needs it, or it would be admitted again at once.
      */
     private boolean mayLeave(StandbyReason wish, long out) {
-        return wish == StandbyReason.STOPPING
-                ? isEnough(out, replacements())
-                : isEnough(out, 0) && context.electorate.keepsMember(view.record(), out);
+        return isEnough(out, context.lagReports.successorsFor(wish))
+                && (wish == StandbyReason.STOPPING || context.electorate.keepsMember(view.record(), out));
     }
 
     /** Whether all remaining members report all of {@code lagging}, and can form a view. */

@@ -146,6 +146,10 @@ public final class ViewChoice {
         return context.lagReports.isStopping(member.serverId());
     }
 
+    private boolean handsOver(MemberId member) {
+        return isStopping(member) || context.lagReports.successorsFor(context.lagReports.of(member.serverId(), member.serverId())) > 0;
+    }
+
     /** Whether a voter that {@code value} leaves out could take the place of one of its joiners. */
     boolean hasSubstitute(ViewRecord value, List<Vote> votes) {
         List<MemberId> outside = active == null ? context.peers.outsiders()
@@ -265,14 +269,14 @@ public final class ViewChoice {
     /**
      * The live ones that nobody suspects; a suspect that answers is still better than no view, or than a learner that could
      * not be admitted before: members that suspect each other would else wait for that learner for ever. But any {@code spares} are better
-     * than a member that is shutting down.
+     * than a member that hands over.
      */
     private List<Vote> survivors(List<Vote> live, List<MemberId> candidates, List<MemberId> spares, int minView) {
         List<Vote> trusted = trusted(live);
         if (trusted.size() + joiners(trusted, candidates).size() >= minView) {
             return trusted;
         }
-        List<Vote> staying = live.stream().filter(vote -> !isSuspected(vote) || !isStopping(vote.from())).toList();
+        List<Vote> staying = live.stream().filter(vote -> !isSuspected(vote) || !handsOver(vote.from())).toList();
         return staying.size() + joiners(staying, spares).size() >= minView ? staying : live;
     }
 

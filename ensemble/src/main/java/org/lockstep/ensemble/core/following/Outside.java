@@ -164,7 +164,11 @@ public final class Outside {
             askToJoin(decided);
         }
         long before = follower.stream();
-        if (awaitsCut.getAsBoolean()) {
+        if (context.lowDisk.stopsFollowing()) {
+            follower.leaveFeeder();
+            follower.stopFetching();
+            nearAt = Long.MIN_VALUE / 2;
+        } else if (awaitsCut.getAsBoolean()) {
             follower.leaveFeeder();
         } else {
             follower.tick(decided);
@@ -172,7 +176,7 @@ public final class Outside {
         pauseIfChanged(before);
         boolean staysOut = onlyFollows() || serves() || (links.keepOut() || isOnProbation(decided)) && (probe.answers() || probe.isSlow());
         become(staysOut && isCloseEnough(decided) ? servingRole(decided) : idleRole(status, decided), decided);
-        context.lagReports.publish(role.get() instanceof Role.Standby standby ? Map.of(context.self.serverId(), standby.reason()) : Map.of());
+        context.lagReports.publish(ownReport());
         if (serves()) {
             wait.end();
         } else {
@@ -186,6 +190,12 @@ public final class Outside {
             return Wish.NOTHING;
         }
         return mayCoordinate(decidedViewId, status.blank()) ? Wish.COORDINATE : Wish.NOTHING;
+    }
+
+    /** A wish that has ended is left out, or the members would grant it as soon as they have admitted this server. */
+    private Map<Integer, StandbyReason> ownReport() {
+        return role.get() instanceof Role.Standby standby && (!standby.reason().isVoluntary() || context.lagReports.ownWish() != null)
+                ? Map.of(context.self.serverId(), standby.reason()) : Map.of();
     }
 
     /** A survivor feeds nobody until it has installed the view. A ballot meanwhile would wedge that view at once. */
@@ -224,6 +234,9 @@ public final class Outside {
     }
 
     private Role idleRole(Message.Status status, ViewRecord decided) {
+        if (context.lowDisk.stopsFollowing()) {
+            return new Role.Waiting(WaitReason.LOW_DISK);
+        }
         if (follower.isFetching()) {
             return new Role.CatchingUp(true);
         }
@@ -249,6 +262,7 @@ public final class Outside {
         if (outside instanceof Role.Waiting waiting) {
             return switch (waiting.reason()) {
                 case STARTING -> Role.START_CAUSE;
+                case LOW_DISK -> "its disk is too full to store more writes";
                 case FIRST_VIEW -> firstView.reason();
                 case CLONED_DISK -> context.clones.isClone(context.self) ? "it " + context.clones.problem(context.self) : role.cause();
                 case NO_MAJORITY, CUT_OFF, OTHER_HISTORY, OTHER_HISTORY_SERVES -> new ReachableVoters(context, decided).explain();
@@ -295,7 +309,7 @@ public final class Outside {
         bytesSinceJoinRequest = 0;
         boolean isNear = follower.isNear() || awaitsCut.getAsBoolean() && hasLiveMember(decided);
         if (onlyFollows() || context.clones.isClone(context.self) || decided == null || !isNear
-                || context.lagReports.ownWish() == StandbyReason.STOPPING) {
+                || context.lagReports.ownWish() == StandbyReason.STOPPING || context.lowDisk.stopsFollowing()) {
             return;
         }
         probe.tick();

@@ -54,13 +54,13 @@ public final class Probation {
     public StandbyReason demoted() {
         StandbyReason complaint = context.lagReports.takeComplaint();
         StandbyReason wish = context.lagReports.ownWish();
-        if (wish != null) {
+        if (wish != null && wish != StandbyReason.LOW_DISK) {
             return wish;
         }
         leftView();
         period = period.doubled();
         keptUpSince = context.now;
-        reason = complaint == null ? StandbyReason.STALLED : complaint;
+        reason = wish != null ? wish : complaint == null ? StandbyReason.STALLED : complaint;
         return reason;
     }
 

@@ -81,6 +81,11 @@ public final class EnsembleMember {
         return context.settings.of(serverId);
     }
 
+    /** The fewest members that a view of the current voters may have. */
+    public int minView() {
+        return context.electorate.minView();
+    }
+
     /** Why this process has its role, as things stand now: a clause for operators. */
     public String cause() {
         return lifecycle.cause();
@@ -278,6 +283,8 @@ public final class EnsembleMember {
             context.tellPeers(); // servers that stay may have moved
         } else if (input instanceof Input.HoldFirstView hold) {
             lifecycle.holdFirstView(hold.held());
+        } else if (input instanceof Input.LowDisk lowDisk) {
+            context.lowDisk = lowDisk;
         } else if (input instanceof Input.Found found) {
             disk.found(found);
         } else if (input instanceof CarryOver carried) {
