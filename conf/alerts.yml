@@ -141,12 +141,13 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The disk of {{ $labels.instance }} is 80% of the way to rejecting writes; enlarge it or delete znodes"
+          summary: "The disk of {{ $labels.instance }} is 80% of the way to its reserve; enlarge it or delete znodes"
       - alert: DiskNearlyFull
         expr: lockstep_disk_low > 0
         labels: {severity: critical}
         annotations:
-          summary: "The disk of {{ $labels.instance }} is nearly full, so writes that add data are rejected"
+          summary: "The disk of {{ $labels.instance }} is nearly full; free up space or delete znodes"
+          description: "If the other voters have ample space, this server steps out and the ensemble has one spare fewer. Otherwise all servers reject writes that add data. `lockstep status` shows which."
       - alert: DamagedFilesSetAside
         expr: lockstep_storage_set_aside > 0
         labels: {severity: warning}

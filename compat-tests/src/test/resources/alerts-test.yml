@@ -349,7 +349,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: zk, instance: a}
             exp_annotations:
-              summary: "The disk of a is nearly full, so writes that add data are rejected"
+              summary: "The disk of a is nearly full; free up space or delete znodes"
+              description: "If the other voters have ample space, this server steps out and the ensemble has one spare fewer. Otherwise all servers reject writes that add data. `lockstep status` shows which."
   - name: files are quarantined
     interval: 1m
     input_series:
@@ -510,7 +511,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: zk, instance: a}
             exp_annotations:
-              summary: "The disk of a is 80% of the way to rejecting writes; enlarge it or delete znodes"
+              summary: "The disk of a is 80% of the way to its reserve; enlarge it or delete znodes"
   - name: an edited server list outlasts a rolling restart
     interval: 1m
     input_series:

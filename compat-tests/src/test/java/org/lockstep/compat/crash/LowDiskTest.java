@@ -88,13 +88,20 @@ class LowDiskTest {
         client = connect();
     }
 
-    /** Clients connect to the first server, and the last has the small disk. */
+    /**
+     * Clients connect to the first server, and the last has the small disk. The others have only two reserves free, so
+     * it does not step out.
+     */
     private void startEnsemble() throws IOException {
         var ensemble = new EnsembleProcesses(
                 EnsembleProcesses.Kind.LOCKSTEP, 3, EnsembleProcesses.Place.LOOPBACK, scratch, options -> {
                     withLongSessions(options).patient();
                     if (options.serverId() == 3) {
                         onSmallDisk(options);
+                    } else {
+                        options.set(
+                                "diskReserveBytes",
+                                Long.toString(scratch.toFile().getUsableSpace() / 2));
                     }
                 });
         IntStream.range(0, 3).mapToObj(ensemble::server).forEach(servers::add);

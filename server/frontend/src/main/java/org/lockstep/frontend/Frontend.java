@@ -218,14 +218,14 @@ public final class Frontend implements ViewListener {
         connections.setAdminWords(words);
     }
 
-    /** @param value how full this server's disk is; asked before each write */
+    /** @param value which writes all servers must refuse because of this server's disk; asked before each write */
     public void setDiskLevel(Supplier<DiskLevel> value) {
         diskLevel = value;
     }
 
     /** This server's disk has another level, which the other servers must learn before their next writes. */
     public void diskLevelChanged() {
-        clock.requestTick();
+        fullDisks.tick(diskLevel.get(), isServing());
     }
 
     /** @param listener runs whenever a run of slots has been applied */
@@ -350,6 +350,11 @@ public final class Frontend implements ViewListener {
     /** Whether requests that add data are refused, because this server's disk or another's is nearly full. */
     public boolean isDiskLow() {
         return worstDiskLevel().isLow();
+    }
+
+    /** Whether they are refused because of another server's disk. */
+    public boolean isOtherDiskLow() {
+        return fullDisks.worstOfOthers().isLow();
     }
 
     private DiskLevel worstDiskLevel() {

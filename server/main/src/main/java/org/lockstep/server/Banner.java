@@ -33,7 +33,7 @@ final class Banner {
             LOG.info("fsync policy {}: {}", policy.key(), policy.loss(config.maxUnsyncedMillis()));
         }
         if (server.isDiskLow()) {
-            LOG.warn("The disk is nearly full: znodes can be read and deleted, but not created");
+            LOG.warn("The disk is nearly full: free up space, or delete znodes");
         }
         List<String> open = Exposure.of(config, server.aclOfRoot());
         if (!open.isEmpty()) {

@@ -86,7 +86,8 @@ final class ClientService {
                 host.metrics(), config.ensemble().standalone(), System::nanoTime, replica.status()::role);
         main.spinWhile(() -> frontend.hasSoleClient() || replica.status().hasLoneRequests());
         frontend.setSendQueue(SendQueue::bytes);
-        frontend.setDiskLevel(room::level);
+        replica.lowDisk().connect(room::freeSpace, frontend::isOtherDiskLow, frontend::diskLevelChanged);
+        frontend.setDiskLevel(replica.lowDisk()::level);
         room.setLevelListener(this::diskLevelChanged);
         frontend.setDeliveryListener(room::noteWrite);
         frontend.setAdminWords(word -> FourLetterWords.answer(facts, word));
@@ -105,7 +106,7 @@ final class ClientService {
 
     private void diskLevelChanged() {
         try {
-            main.loop().execute(frontend::diskLevelChanged);
+            main.loop().execute(replica.lowDisk()::spaceChanged);
         } catch (RejectedExecutionException e) {
             // The server has stopped.
         }

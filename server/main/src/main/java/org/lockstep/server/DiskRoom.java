@@ -16,6 +16,7 @@ import org.lockstep.files.DiskSpace;
 import org.lockstep.files.FreeBytes;
 import org.lockstep.files.VolumeSizes;
 import org.lockstep.replica.disk.FlushWatch;
+import org.lockstep.replica.space.FreeSpace;
 import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.store.StateStore;
 import org.slf4j.Logger;
@@ -49,6 +50,7 @@ final class DiskRoom implements AutoCloseable {
     private final IntSupplier servers;
     private final ReserveKeeper reserveKeeper;
     private volatile DiskSpace space = new DiskSpace(0, 0);
+    private volatile FreeSpace freeSpace = FreeSpace.UNLIMITED;
     private volatile int usedPercent;
     private volatile DirectorySizes sizes;
     private volatile FlushWatch flushes;
@@ -105,8 +107,11 @@ final class DiskRoom implements AutoCloseable {
     }
 
     DiskLevel level() {
-        DiskSpace now = space;
-        return now.isCritical() ? DiskLevel.CRITICAL : now.isLow() ? DiskLevel.LOW : DiskLevel.NORMAL;
+        return freeSpace.level();
+    }
+
+    FreeSpace freeSpace() {
+        return freeSpace;
     }
 
     /** Whether so little is left that nothing should be kept which can be done without. */
@@ -185,6 +190,8 @@ final class DiskRoom implements AutoCloseable {
         }
         space = store.updateDiskSpace(FreeBytes.at(data.path()), FreeBytes.at(data.logPath()), reserve,
                 ephemerals.getAsInt(), Math.max(1, servers.getAsInt()));
+        DiskLevel level = space.isCritical() ? DiskLevel.CRITICAL : space.isLow() ? DiskLevel.LOW : DiskLevel.NORMAL;
+        freeSpace = new FreeSpace(level, space.leastBytes(), space.unclaimedBytes(), reserve);
         usedPercent = volumes.usedPercent(space);
         logChange(before, space);
     }
@@ -192,11 +199,11 @@ final class DiskRoom implements AutoCloseable {
     private void logChange(DiskSpace before, DiskSpace now) {
         long freeMegabytes = now.leastBytes() / MEBIBYTE;
         if (now.isLow() && !before.isLow()) {
-            LOG.error("The disk is nearly full: {} MB free in {}. Requests that add data are refused; reads and deletes still "
-                    + "work. Free up disk space or delete znodes (diskReserveBytes={}; another {} MB are needed for merges and deletes)",
+            LOG.error("The disk is nearly full: {} MB free in {}. Free up disk space or delete znodes "
+                    + "(diskReserveBytes={}; another {} MB are needed for merges and deletes)",
                     freeMegabytes, directories, now.reserveBytes(), now.claimedBytes() / MEBIBYTE);
         } else if (!now.isLow() && before.isLow()) {
-            LOG.info("Disk space has recovered, {} MB free: all requests are accepted again", freeMegabytes);
+            LOG.info("Disk space has recovered, {} MB free", freeMegabytes);
         }
     }
 

@@ -1,8 +1,12 @@
 package org.lockstep.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
@@ -22,6 +26,7 @@ import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.loop.FailStop;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.replica.settings.ReplicaOptions;
+import org.lockstep.replica.space.SmallerStateCopy;
 import org.lockstep.replica.stats.ReplicaMetrics;
 
 /**
@@ -29,7 +34,7 @@ import org.lockstep.replica.stats.ReplicaMetrics;
  * each incarnation's transfers, and reports how fast the log and the state come in. On the main event loop.
  */
 @NullMarked
-final class CatchUp {
+final class CatchUp implements SmallerStateCopy.Transfers {
     private final MainLoop loop;
     private final CurrentIncarnation current;
     private final ReplicaResources resources;
@@ -43,6 +48,7 @@ final class CatchUp {
     private final ReplicaMetrics metrics;
     private final FailStop fatal;
     private final CatchUpReports reports;
+    private @Nullable StateTransfers states;
 
     CatchUp(
             MainLoop loop,
@@ -90,7 +96,7 @@ final class CatchUp {
             BiConsumer<Position, LostWrites> taken,
             StateTransfers.OwnState own) {
         EnsembleMember core = incarnation.core();
-        StateTransfers states = new StateTransfers(
+        states = new StateTransfers(
                 loop, resources, newHolds.apply(core), reports::tookIn, lostWrites, taken, own, stream -> {
                     core.handle(new Input.FetchFailed(stream));
                     incarnation.scheduleTurn();
@@ -108,6 +114,16 @@ final class CatchUp {
                 notes,
                 metrics,
                 incarnation::scheduleTurn);
+    }
+
+    @Override
+    public void fetchState(int serverId) {
+        requireNonNull(states).fetchToJoin(serverId);
+    }
+
+    @Override
+    public void stopFetching() {
+        current.get().network().stopFetching(new Effect.StopFetching());
     }
 
     /** To be called every {@link CatchUpReports#INTERVAL_MILLIS}. */

@@ -37,6 +37,8 @@ import org.lockstep.replica.replay.HeldRequest;
 import org.lockstep.replica.replay.Replay;
 import org.lockstep.replica.settings.ReplicaOptions;
 import org.lockstep.replica.settings.ReplicaSettings;
+import org.lockstep.replica.space.LowDiskPolicy;
+import org.lockstep.replica.space.SmallerStateCopy;
 import org.lockstep.replica.stats.ReplicaMetrics;
 import org.lockstep.replica.view.CurrentView;
 import org.lockstep.replica.view.Departure;
@@ -76,6 +78,7 @@ public final class Replica {
     private final RequestIntake requests;
     private final Replay replay;
     private final CatchUp catchUp;
+    private final LowDiskPolicy lowDisk;
     private final Incarnations incarnations;
     private final ReplicaStatus status;
     private final ReplicaShutdown shutdown;
@@ -142,6 +145,8 @@ public final class Replica {
         log.connect(logEffects, () -> backlog.isBehind() || replay.isUnderWay() || current.get().isBehind());
         Departure departure = new Departure(loop, () -> !current.get().isOver() && current.core().status().isChangingView());
         WriteStall stall = new WriteStall(current, view, settings, loop::nanoTime, log::blockedAt);
+        lowDisk = new LowDiskPolicy(current, settings, stall::isReportedBy, this::submitMarker, loop::nanoTime,
+                new SmallerStateCopy(state, applier::applied, settings, catchUp));
         SkewLog skewLog = new SkewLog();
         Incarnations.Factory factory = (owner, core, followed) -> {
             SlotDelivery delivery = new SlotDelivery(loop, current, applier, view, requests, own, barriers, checkpoints, held, catchUp,
@@ -149,8 +154,12 @@ public final class Replica {
             ApplyEffects applyEffects = new ApplyEffects(current, delivery, owner, applier, view, own, barriers, log, checkpoints,
                     replay, catchUp, departure);
             SlotFetches fetches = new SlotFetches(loop, state, slotReaders, current::scheduleTurn);
+            Runnable afterTick = () -> {
+                stall.tick(fetches.checkBehind());
+                lowDisk.tick();
+            };
             return new Incarnation(loop, core, followed, requests, logEffects, applyEffects, fetches, clock, skewLog,
-                    () -> backlog.isBehind() || held.isHolding(), () -> stall.tick(fetches.checkBehind()), fatal);
+                    () -> backlog.isBehind() || current.stableBytes() >= backlog.diskBudgetBytes() || held.isHolding(), afterTick, fatal);
         };
         incarnations = new Incarnations(loop, current, factory, resources, state, log, applier, view, checkpoints, replay, catchUp, fatal);
 
@@ -196,6 +205,11 @@ public final class Replica {
     /** What this server and the others are configured for, and what is in force. */
     public ReplicaSettings configuration() {
         return settings;
+    }
+
+    /** What this server does when its disk is nearly full. */
+    public LowDiskPolicy lowDisk() {
+        return lowDisk;
     }
 
     /** Messages to other servers outside the log. */

@@ -92,9 +92,10 @@ public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> mem
         return members.size() + (int) standbys.values().stream().filter(reason -> reason != StandbyReason.STOPPING).count();
     }
 
-    /** The standbys that cannot reach every member, or could not recently. */
-    public List<Integer> standbysWithBrokenLink() {
-        return standbys.keySet().stream().filter(id -> standbys.get(id) == StandbyReason.UNREACHABLE).toList();
+    /** The standbys that may be unable to replace a member, because of a broken link or a low disk. */
+    public List<Integer> unfitStandbys() {
+        return standbys.keySet().stream()
+                .filter(id -> standbys.get(id) == StandbyReason.UNREACHABLE || standbys.get(id) == StandbyReason.LOW_DISK).toList();
     }
 
     /** The learners that are not standbys. */

@@ -69,7 +69,7 @@ public record RestartAdvice(Answer answer, String why) {
     }
 
     private static RestartAdvice forMember(EnsembleStatus status, int voters, int minView) {
-        RestartAdvice advice = forVoter(status.servingVoters(), status.standbysWithBrokenLink(), status.suspected(), status.learners(),
+        RestartAdvice advice = forVoter(status.servingVoters(), status.unfitStandbys(), status.suspected(), status.learners(),
                 voters, minView);
         boolean needsStandby = advice.answer() == Answer.YES && status.members().size() <= minView;
         return !needsStandby ? advice
@@ -90,13 +90,13 @@ public record RestartAdvice(Answer answer, String why) {
      * The rule for restarting one voter. The web page, {@code lockstep top} and {@code lockstep status} all use it.
      *
      * @param serving how many voters are in the view or on standby
-     * @param brokenLinks ids of the standbys that cannot reach every member, and so may be unable to replace one
+     * @param unfit ids of the standbys that have a broken link or a low disk, and so may be unable to replace one
      * @param suspected ids of the members that are suspected to have failed
      * @param catchingUp ids of the voters that are catching up
      * @param voters how many voters are configured
      * @param minView the smallest view allowed; a value below a majority has no effect
      */
-    public static RestartAdvice forVoter(int serving, List<Integer> brokenLinks, List<Integer> suspected, List<Integer> catchingUp,
+    public static RestartAdvice forVoter(int serving, List<Integer> unfit, List<Integer> suspected, List<Integer> catchingUp,
             int voters, int minView) {
         if (!suspected.isEmpty()) {
             return new RestartAdvice(Answer.NO, named(suspected) + " suspected to have failed. Wait for the next view.");
@@ -106,9 +106,9 @@ public record RestartAdvice(Answer answer, String why) {
         }
         int needed = votersNeeded(voters, minView);
         int others = serving - 1;
-        if (others >= needed && others - brokenLinks.size() < needed) {
-            return new RestartAdvice(Answer.NO, named(brokenLinks) + " on standby and may not reach every member, so writes might stop."
-                    + " If this lasts, check the network.");
+        if (others >= needed && others - unfit.size() < needed) {
+            return new RestartAdvice(Answer.NO, named(unfit) + " on standby and may be unable to replace a member, so writes might stop."
+                    + " If this lasts, check the network and the free disk space.");
         }
         return others >= needed
                 ? new RestartAdvice(Answer.YES, "The other " + others + " servers keep serving, and this server's clients will move to them.")

@@ -65,10 +65,15 @@ class RestartAdviceTest {
     void aStandbyWithABrokenLinkIsNoSpare() {
         RestartAdvice member = withStandby(Role.MEMBER, List.of(1, 2), StandbyReason.UNREACHABLE);
         assertEquals(Answer.NO, member.answer());
-        assertTrue(member.why().startsWith("Server 3 is on standby and may not reach every member"), member.why());
+        assertTrue(member.why().startsWith("Server 3 is on standby and may be unable to replace a member"), member.why());
         assertEquals(Answer.YES, withStandby(new Role.Standby(StandbyReason.UNREACHABLE), List.of(1, 2), StandbyReason.UNREACHABLE).answer());
         assertEquals(Answer.YES, RestartAdvice.forVoter(5, List.of(5), List.of(), List.of(), 5, 3).answer());
         assertEquals(Answer.NO, RestartAdvice.forVoter(5, List.of(4, 5), List.of(), List.of(), 5, 3).answer());
+    }
+
+    @Test
+    void aStandbyWithALowDiskIsNoSpare() {
+        assertEquals(Answer.NO, withStandby(Role.MEMBER, List.of(1, 2), StandbyReason.LOW_DISK).answer());
     }
 
     @Test

@@ -183,8 +183,17 @@ public final class WriteStall implements Outages {
         if (own != null || core.status().role().isInView()) {
             return own;
         }
-        ServerSettings feeder = core.settingsOf(core.standing().feederId());
-        String reported = feeder == null ? "" : feeder.details().getOrDefault(KEY, "");
+        return reportedBy(core.standing().feederId());
+    }
+
+    /** Whether that member announces that no write can commit. */
+    public boolean isReportedBy(int serverId) {
+        return reportedBy(serverId) != null;
+    }
+
+    private @Nullable String reportedBy(int serverId) {
+        ServerSettings other = current.core().settingsOf(serverId);
+        String reported = other == null ? "" : other.details().getOrDefault(KEY, "");
         return reported.isEmpty() ? null : reported;
     }
 }

@@ -86,7 +86,7 @@ public final class StatusReport {
         }
         RestartAdvice advice = RestartAdvice.forVoter(
                 servingVoters(),
-                standbysFor(StandbyReason.UNREACHABLE),
+                standbysFor(StandbyReason.UNREACHABLE, StandbyReason.LOW_DISK),
                 idsInViews(servers, "suspected"),
                 idsInViews(servers, "catching up"),
                 voters,
@@ -95,9 +95,10 @@ public final class StatusReport {
                 && standbysFor(StandbyReason.STOPPING).isEmpty();
     }
 
-    private List<Integer> standbysFor(StandbyReason reason) {
+    private List<Integer> standbysFor(StandbyReason... reasons) {
+        List<String> labels = Stream.of(reasons).map(StandbyReason::label).toList();
         return standbys().entrySet().stream()
-                .filter(standby -> standby.getValue().equals(reason.label()))
+                .filter(standby -> labels.contains(standby.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

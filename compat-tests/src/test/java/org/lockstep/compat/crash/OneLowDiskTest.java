@@ -1,0 +1,223 @@
+package org.lockstep.compat.crash;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.compat.crash.SmallDiskServers.VALUE;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.admin.ScriptRunner;
+import org.lockstep.compat.clients.Await;
+import org.lockstep.compat.clients.Cleanup;
+import org.lockstep.compat.migration.Release;
+import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.EnsembleProcesses.Kind;
+import org.lockstep.compat.servers.EnsembleProcesses.Place;
+import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
+
+/** The third of three servers has a small disk, and clients of the others must not notice when it fills. Needs root. */
+@Tag("slow")
+class OneLowDiskTest {
+    private static final int DISK_MEGABYTES = 300;
+    private static final int VALUES_PER_MEGABYTE = 11;
+    private static final int GROWTH_MEGABYTES = 120;
+    private static final int KEPT_MEGABYTES = 25;
+    private static final int LOW_MEGABYTES = 50;
+    private static final int EXHAUSTED_MEGABYTES = 14;
+    private static final int TIMEOUT_MILLIS = 120_000;
+    private static final String STOPPED = "its disk is too full";
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path scratch;
+
+    @RegisterExtension
+    final Cleanup cleanup = new Cleanup();
+
+    private final List<String> paths = new ArrayList<>();
+    private final List<Path> foreignFiles = new ArrayList<>();
+    private SmallDisk disk;
+    private EnsembleProcesses ensemble;
+    private ServerProcess first;
+    private ServerProcess sick;
+    private ZooKeeper client;
+
+    @Test
+    void aVoterStepsOutReplacesAFailedMemberAndReturns() throws Exception {
+        start(0, options -> {});
+        stepOutReplaceAndReturn();
+    }
+
+    @Test
+    @Tag("release")
+    void itDoesSoBesideTheLastRelease() throws Exception {
+        start(0, Release.latest()::install);
+        stepOutReplaceAndReturn();
+    }
+
+    private void stepOutReplaceAndReturn() throws Exception {
+        ZooKeeper local = connect(sick);
+        leaveFree(LOW_MEGABYTES);
+        createUntilLogged("its disk is nearly full");
+        Await.view(first, "1,2");
+        create(local, null);
+        local.close();
+        assertEquals(1, SmallDisk.metric(sick, "zk_disk_low"));
+        Await.until(sick, () -> status().contains("Server 3 is on standby: its disk is nearly full"));
+        assertFalse(status().contains("one server may be restarted"));
+
+        leaveFree(EXHAUSTED_MEGABYTES);
+        createUntilLogged(STOPPED);
+        assertFalse(sick.isServing());
+        assertTrue(status().contains(STOPPED));
+        for (int i = 0; i < 2 * EXHAUSTED_MEGABYTES * VALUES_PER_MEGABYTE; i++) { // more log than it has space for
+            client.setData(paths.get(0), VALUE, -1);
+        }
+
+        ensemble.server(1).kill();
+        Await.view(first, "1,3");
+        Await.until(sick, () -> !tryCreate());
+        client.delete(paths.remove(1), -1);
+
+        ensemble.server(1).start();
+        Await.view(first, "1,2");
+        Await.until(sick, this::tryCreate);
+        assertFalse(first.log().contains("no longer reports a full disk"), "the limit has lapsed, and was not lifted");
+
+        freeSpace();
+        Await.until(sick, sick::isServing);
+        assertHasAllZnodes();
+    }
+
+    @Test
+    void aVoterThatTheDataOutgrowsReturnsAfterDeletesAndAFullDiskFailsNoCreate() throws Exception {
+        start(0, options -> {});
+        outgrowAndShrink();
+        freeSpace();
+        Await.view(first, "1,2,3");
+
+        leaveFree(1);
+        foreignFiles.add(disk.fillCompletely());
+        for (int i = 0; i < 100; i++) {
+            create(client, VALUE);
+        }
+        freeSpace();
+        sick.kill(); // it has exited, unless it stopped following in time
+        sick.start();
+        assertHasAllZnodes();
+    }
+
+    @Test
+    void anObserverNeverLimitsTheVoters() throws Exception {
+        start(1, options -> {});
+        outgrowAndShrink();
+        assertHasAllZnodes();
+    }
+
+    private void outgrowAndShrink() throws Exception {
+        leaveFree(GROWTH_MEGABYTES);
+        while (!sick.log().contains(STOPPED)) {
+            assertTrue(paths.size() < DISK_MEGABYTES * VALUES_PER_MEGABYTE && sick.isAlive(), sick::logTail);
+            create(client, VALUE);
+        }
+        while (paths.size() < GROWTH_MEGABYTES * VALUES_PER_MEGABYTE) {
+            create(client, VALUE);
+        }
+        assertTrue(sick.isAlive(), sick::logTail);
+        List<String> surplus = paths.subList(KEPT_MEGABYTES * VALUES_PER_MEGABYTE, paths.size());
+        client.multi(surplus.stream().map(path -> Op.delete(path, -1)).toList());
+        surplus.clear();
+        Await.until(sick, sick::isServing);
+    }
+
+    private void start(int observers, Consumer<ServerOptions> healthyOptions) throws Exception {
+        disk = cleanup.closeLater(new SmallDisk(scratch.resolve("small"), DISK_MEGABYTES));
+        ensemble = new EnsembleProcesses(Kind.LOCKSTEP, 3, observers, Place.LOOPBACK, scratch, options -> {
+            options.patient()
+                    .set("failureTimeout", "3000")
+                    .set("checkpointMillis", "500")
+                    .set("diskReserveBytes", "64m")
+                    .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS));
+            if (options.serverId() == 3) {
+                disk.use(options);
+            } else {
+                healthyOptions.accept(options);
+            }
+        });
+        cleanup.closeLater(ensemble).start();
+        first = ensemble.server(0);
+        sick = ensemble.server(2);
+        client = connect(first);
+        create(client, VALUE);
+    }
+
+    private ZooKeeper connect(ServerProcess server) throws IOException {
+        return cleanup.closeLater(new ZooKeeper(server.connectString(), TIMEOUT_MILLIS, event -> {}));
+    }
+
+    private void leaveFree(int megabytes) throws IOException {
+        Path file = disk.mount().resolve("foreign" + foreignFiles.size());
+        SmallDisk.run("fallocate", "-l", Long.toString(disk.freeBytes() - ((long) megabytes << 20)), file.toString());
+        foreignFiles.add(file);
+    }
+
+    private void freeSpace() throws IOException {
+        for (Path file : foreignFiles) {
+            Files.delete(file);
+        }
+        foreignFiles.clear();
+    }
+
+    private void create(ZooKeeper through, byte[] data) throws Exception {
+        paths.add(through.create("/n", data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL));
+    }
+
+    private boolean tryCreate() throws Exception {
+        try {
+            create(client, null);
+            return true;
+        } catch (KeeperException.SystemErrorException e) {
+            return false;
+        }
+    }
+
+    private void createUntilLogged(String text) throws Exception {
+        Await.until(sick, () -> {
+            assertTrue(tryCreate(), ensemble::logTails);
+            return sick.log().contains(text);
+        });
+    }
+
+    private String status() throws Exception {
+        return new ScriptRunner(scratch, "zkStatus.sh")
+                .run(ensemble.connectString())
+                .out();
+    }
+
+    private void assertHasAllZnodes() throws Exception {
+        ZooKeeper local = connect(sick);
+        create(local, null);
+        assertEquals(Set.copyOf(client.getChildren("/", false)), Set.copyOf(local.getChildren("/", false)));
+        for (String path : paths) {
+            assertArrayEquals(client.getData(path, false, null), local.getData(path, false, null), path);
+        }
+        local.close();
+    }
+}

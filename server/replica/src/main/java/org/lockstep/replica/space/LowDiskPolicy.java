@@ -1,0 +1,264 @@
+package org.lockstep.replica.space;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Input;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.MemberStatus;
+import org.lockstep.ensemble.core.Role;
+import org.lockstep.ensemble.core.ServerSettings;
+import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.settings.ReplicaSettings;
+import org.lockstep.replica.view.RunningCore;
+import org.lockstep.state.sessions.DiskLevel;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether this server's low disk is its own problem or the ensemble's. On the main event loop.
+ *
+ * <p>If a majority of the voters has ample space, this server <em>steps out</em>: it leaves the view and limits nobody.
+ * It follows the log for as long as that fits, so it can replace a member at once. Otherwise it stays, and its {@link
+ * #level} makes all servers refuse growth.
+ *
+ * <p>Safety does not depend on any of this, because a server may always ask to leave, and may always fall behind.
+ */
+@NullMarked
+public final class LowDiskPolicy {
+    private static final Logger LOG = LoggerFactory.getLogger(LowDiskPolicy.class);
+    private static final String KEY = "space";
+    private static final String AMPLE = "ample";
+    private static final String LIMITED = "limited";
+    private static final String LOW = "low";
+    /** Disks that the data fills alike differ by less. A disk that falls below this must regain one more reserve. */
+    private static final int AMPLE_RESERVES = 3;
+    /** A member that has not been let go by then has no replacement after all. */
+    private static final long LEAVE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final Input.LowDisk TAKE_PART = new Input.LowDisk(false, false);
+
+    private final RunningCore current;
+    private final ReplicaSettings settings;
+    private final IntPredicate reportsStall;
+    private final Consumer<Runnable> submitMarker;
+    private final LongSupplier nanoTime;
+    private final SmallerStateCopy smallerState;
+    private Supplier<FreeSpace> freeSpace = () -> FreeSpace.UNLIMITED;
+    private BooleanSupplier othersRefuseGrowth = () -> false;
+    private Runnable levelListener = () -> {};
+
+    private @Nullable EnsembleMember instructedCore;
+    private Input.LowDisk instruction = TAKE_PART;
+    private String announced = "";
+    private DiskLevel imposed = DiskLevel.NORMAL;
+    private boolean wasLow;
+    /** Whether the others have yet to learn that they may accept growth again. Only a serving server can tell them. */
+    private boolean isLiftingLimit;
+
+    private boolean isLeaving;
+    private long leavingSince;
+
+    /**
+     * @param reportsStall whether a member says that no write can commit
+     * @param submitMarker runs its argument once this server's earlier requests are applied
+     */
+    public LowDiskPolicy(
+            RunningCore current,
+            ReplicaSettings settings,
+            IntPredicate reportsStall,
+            Consumer<Runnable> submitMarker,
+            LongSupplier nanoTime,
+            SmallerStateCopy smallerState) {
+        this.current = current;
+        this.settings = settings;
+        this.reportsStall = reportsStall;
+        this.submitMarker = submitMarker;
+        this.nanoTime = nanoTime;
+        this.smallerState = smallerState;
+    }
+
+    /**
+     * @param freeSpace the latest measurement; called before each write
+     * @param othersRefuseGrowth whether another server has reported a low {@link #level} through the log
+     * @param levelListener runs when {@link #level} has changed, before this server acts on that
+     */
+    public void connect(Supplier<FreeSpace> freeSpace, BooleanSupplier othersRefuseGrowth, Runnable levelListener) {
+        this.freeSpace = freeSpace;
+        this.othersRefuseGrowth = othersRefuseGrowth;
+        this.levelListener = levelListener;
+    }
+
+    /** Which writes all servers must refuse for the sake of this server's disk. */
+    public DiskLevel level() {
+        DiskLevel measured = freeSpace.get().level();
+        if (!measured.isLow() || instructedCore == null) {
+            return measured;
+        }
+        boolean limitsAll = wasLow ? imposed.isLow() : !mayStepOut(); // the measurement may be newer than the last tick
+        return limitsAll ? measured : DiskLevel.NORMAL;
+    }
+
+    /** Acts on a new measurement without waiting for the next tick. */
+    public void spaceChanged() {
+        if (instructedCore != null) {
+            tick();
+        }
+    }
+
+    /** To be called after each tick of the core. */
+    public void tick() {
+        if (!current.isRunning()) {
+            return;
+        }
+        FreeSpace space = freeSpace.get();
+        announce(space);
+        boolean stepsOut = space.isLow() && mayStepOut();
+        boolean isKeptIn = hasFailedToLeave(stepsOut);
+        impose(stepsOut && !isKeptIn ? DiskLevel.NORMAL : space.level(), space.isLow());
+        instruct(space.isLow() ? new Input.LowDisk(stepsOut, mustStopFollowing(space)) : TAKE_PART);
+        smallerState.announceSize();
+        if (instruction.stopsFollowing() && !isNeeded()) {
+            smallerState.fetchIfItFits(reachableMembers(), space);
+        } else {
+            smallerState.cancel();
+        }
+    }
+
+    private void announce(FreeSpace space) {
+        boolean wasAmple = announced.isEmpty() || announced.equals(AMPLE);
+        boolean isAmple = space.hasReserves(wasAmple ? AMPLE_RESERVES : AMPLE_RESERVES + 1);
+        String next = space.isLow() ? LOW : isAmple ? AMPLE : LIMITED;
+        if (!next.equals(announced)) {
+            announced = next;
+            settings.announce(KEY, next);
+        }
+    }
+
+    private boolean hasFailedToLeave(boolean stepsOut) {
+        long now = nanoTime.getAsLong();
+        if (!isLeaving) {
+            leavingSince = now;
+        }
+        isLeaving = stepsOut && status().role().isInView();
+        return isLeaving && now - leavingSince > LEAVE_TIMEOUT_NANOS;
+    }
+
+    private void impose(DiskLevel level, boolean isLow) {
+        if (level.isLow() && !imposed.isLow()) {
+            LOG.warn("Requests that add data are refused, because this server's disk is nearly full and too few other"
+                    + " voters with ample space can take over. Reads and deletes still work");
+        } else if (isLow && !level.isLow() && (imposed.isLow() || !wasLow)) {
+            LOG.warn("The other servers accept writes regardless of this server's nearly full disk. This server stays"
+                    + " outside the view, and stops serving clients if its space runs out");
+        }
+        wasLow = isLow;
+        isLiftingLimit &= status().serves();
+        if (level != imposed) {
+            imposed = level;
+            levelListener.run();
+            if (isLow && !level.isLow() && status().serves()) {
+                isLiftingLimit = true;
+                submitMarker.accept(() -> isLiftingLimit = false);
+            }
+        }
+    }
+
+    private void instruct(Input.LowDisk next) {
+        EnsembleMember core = current.core();
+        if (!next.equals(core == instructedCore ? instruction : TAKE_PART)) {
+            core.handle(next);
+            current.scheduleTurn();
+        }
+        instructedCore = core;
+        instruction = next;
+    }
+
+    private boolean mayStepOut() {
+        boolean votes = status().role().isInView() || status().countedVoterIds().contains(selfId());
+        return !votes || ViewRecord.allowsStandby(status().decided()) && othersHaveSpace();
+    }
+
+    /** Counts members even if they are out of reach, because the broken link may be this server's. */
+    private boolean othersHaveSpace() {
+        Stream<Integer> spares = current.core().standing().standbys().entrySet().stream()
+                .filter(standby -> standby.getKey() != selfId() && mayTakeOver(standby.getValue()))
+                .map(standby -> standby.getKey());
+        long ample = Stream.concat(otherMembers().map(MemberId::serverId), spares)
+                .distinct()
+                .filter(this::hasAmpleSpace)
+                .count();
+        int majority = status().countedVoterIds().size() / 2 + 1;
+        return ample >= Math.max(majority, current.core().minView());
+    }
+
+    private static boolean mayTakeOver(StandbyReason reason) {
+        return StandbyReason.allowsSpare(reason) && reason != StandbyReason.RELAPSED;
+    }
+
+    /** Releases up to 0.6.0 announce nothing, but report through the log once they are low. */
+    private boolean hasAmpleSpace(int serverId) {
+        String space = spaceOf(serverId);
+        return space == null ? !othersRefuseGrowth.getAsBoolean() : space.equals(AMPLE);
+    }
+
+    private @Nullable String spaceOf(int serverId) {
+        ServerSettings other = settings.announced(serverId);
+        return other == null ? null : other.details().get(KEY);
+    }
+
+    private boolean mustStopFollowing(FreeSpace space) {
+        Role role = status().role();
+        // A state transfer fills the disk only for a while, and checks the space itself.
+        if (role.isInView() || role instanceof Role.CatchingUp catchingUp && catchingUp.copiesState()) {
+            return false;
+        }
+        if (isNeeded()) {
+            return space.isFull() && !isGrowthRefused() && !reachableMembers().isEmpty();
+        }
+        return instruction.stopsFollowing() || space.isExhausted() && !isGrowthRefused();
+    }
+
+    /** While it is, following the log takes little space, and brings the deletes that free some. */
+    private boolean isGrowthRefused() {
+        return imposed.isLow() && status().serves()
+                || isLiftingLimit
+                || othersRefuseGrowth.getAsBoolean()
+                || otherMembers().anyMatch(member -> LOW.equals(spaceOf(member.serverId())));
+    }
+
+    /** Whether writes may be waiting for this voter to join the view. */
+    private boolean isNeeded() {
+        List<Integer> members = reachableMembers();
+        boolean viewWorks =
+                members.size() >= current.core().minView() && members.stream().noneMatch(reportsStall::test);
+        return !viewWorks && status().countedVoterIds().contains(selfId());
+    }
+
+    private List<Integer> reachableMembers() {
+        List<MemberId> heard = current.core().standing().contacts().heardProcesses();
+        return otherMembers().filter(heard::contains).map(MemberId::serverId).toList();
+    }
+
+    private Stream<MemberId> otherMembers() {
+        ViewRecord view = status().decided();
+        return view == null ? Stream.of() : view.members().stream().filter(member -> member.serverId() != selfId());
+    }
+
+    private MemberStatus status() {
+        return current.core().status();
+    }
+
+    private int selfId() {
+        return current.core().self().serverId();
+    }
+}
