@@ -137,7 +137,7 @@ final class FrontendRig implements AutoCloseable {
 
         Server(int id, boolean readOnlyMode, ThrottleConfig throttles) throws Exception {
             this.id = id;
-            FrontendOptions options = new FrontendOptions(id, TICK_MILLIS, 2 * TICK_MILLIS, 20 * TICK_MILLIS, 0, 0, 60_000, true, "SHA1",
+            FrontendOptions options = new FrontendOptions(id, TICK_MILLIS, 2 * TICK_MILLIS, 300 * TICK_MILLIS, 0, 0, 60_000, true, "SHA1",
                     null, readOnlyMode, ClientLimits.DEFAULTS, AuthRules.NONE, 0, 1000, SessionPasswords.ZOOKEEPERS, throttles);
             frontend = on(() -> new Frontend(loop, this, options, lostWrites, metrics,
                     new FrontendClock(() -> nowNanos), UNREAD_BYTES_MAX, WAITING_READ_BYTES_MAX));
@@ -501,6 +501,11 @@ final class FrontendRig implements AutoCloseable {
         for (int passed = 0; passed < millis; passed += TICK_MILLIS) {
             leap(TICK_MILLIS);
         }
+    }
+
+    /** Lets time pass without a tick. */
+    void skip(int millis) {
+        run(() -> nowNanos += TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     /** Lets time pass in one step, as for a process that was stopped meanwhile. */

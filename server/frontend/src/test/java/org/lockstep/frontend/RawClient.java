@@ -28,6 +28,7 @@ final class RawClient implements Closeable {
     private int xid;
     long sessionId;
     byte[] password = new byte[16];
+    int requestedTimeoutMillis = TIMEOUT_MILLIS;
     int timeoutMillis;
     boolean readOnly;
     long lastZxid;
@@ -45,7 +46,7 @@ final class RawClient implements Closeable {
 
     /** Asks for the session whose id, password and last zxid are set here; a new one while the id is 0. */
     RawClient hello(boolean readOnlyWillDo) throws IOException {
-        send(new JuteWriter().writeInt(0).writeLong(lastZxid).writeInt(TIMEOUT_MILLIS).writeLong(sessionId)
+        send(new JuteWriter().writeInt(0).writeLong(lastZxid).writeInt(requestedTimeoutMillis).writeLong(sessionId)
                 .writeBuffer(password).writeBoolean(readOnlyWillDo));
         return this;
     }

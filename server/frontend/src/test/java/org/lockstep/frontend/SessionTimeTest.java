@@ -495,7 +495,7 @@ class SessionTimeTest {
             rig.advance(TIMEOUT_MILLIS + 3 * TICK_MILLIS);
             assertTrue(client.isClosedWithoutAWord());
             assertFalse(lives(client.sessionId));
-            assertEquals(1, two.expiredCount() + three.expiredCount());
+            assertEquals(1, one.expiredCount() + two.expiredCount() + three.expiredCount());
             assertEquals(0, one.guardedCount() + two.guardedCount() + three.guardedCount());
         }
     }

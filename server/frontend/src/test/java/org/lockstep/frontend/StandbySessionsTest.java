@@ -66,7 +66,7 @@ class StandbySessionsTest {
     }
 
     @Test
-    void aMemberExpiresASessionThatFallsSilentAtAStandby() throws Exception {
+    void aStandbyExpiresItsOwnSilentSession() throws Exception {
         leave();
         keepAlive(TIMEOUT);
 
@@ -74,7 +74,7 @@ class StandbySessionsTest {
         assertTrue(member.hasSession(client.sessionId));
         rig.advance(TIMEOUT);
 
-        assertExpiredBy(member);
+        assertExpiredBy(mover);
     }
 
     @Test

@@ -32,7 +32,7 @@ class SessionSimulationTest {
                 REPEATED, "connection/EventReceipts", "REPLAY_READ_MILLIS = 1000", "REPLAY_READ_MILLIS = 60_000"),
         ACKNOWLEDGED_COUNTS_AS_READ(MISSED, "connection/EventReceipts", "2L * timeoutMillis / 3", "0"),
         NEW_MEMBERS_START_A_FULL_TIMEOUT(LATE, "session/Sessions", "joins && session.isOrphan", "false"),
-        A_LOST_MAJORITY_RESTARTS_THE_TIMERS(LATE, "session/Sessions", "if (session.heardSinceOutage)", "if (true)");
+        A_LOST_MAJORITY_RESTARTS_THE_TIMERS(LATE, "session/LocalSession", "if (heardSinceOutage)", "if (true)");
 
         private final String violation;
         private final String source;

@@ -1,5 +1,6 @@
 package org.lockstep.frontend.session;
 
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,10 @@ import org.lockstep.frontend.session.ReadOnlySessions.Origin;
 final class LocalSession implements ClientSession {
     /** A time before any that the monotonic clock gives. */
     static final long NEVER = Long.MIN_VALUE / 2;
+    /** Covers a client's sleep between two attempts to connect, and the time that an outage takes to be noticed. */
+    private static final int RECONNECT_MILLIS_MIN = 3_000;
+    /** After a longer outage, clients have backed off, and load balancers have to probe the server again. */
+    private static final int RECONNECT_MILLIS_MAX = 10_000;
 
     final long id;
     final int timeoutMillis;
@@ -29,11 +34,14 @@ final class LocalSession implements ClientSession {
     /** Null while no client is connected. */
     @Nullable
     Connection connection;
-    /** Whether this server decides when it expires. If not, it reports to the server that does. */
+    /** Whether this server times it as a member. If not, it reports the signs of life to the members. */
     boolean timedHere = true;
     /** Whether its owner is another process, which is not in the view. */
     boolean isOrphan;
-    /** Whether its client has given a sign of life since an outage last restarted its timeout. */
+    /** Null unless its last handshake was with this process, which then knows best how long it has been silent. */
+    @Nullable
+    InetSocketAddress clientAddress;
+    /** Whether its client has given a sign of life since an outage last gave it time to reconnect. */
     boolean heardSinceOutage = true;
     /**
      * Whether it was an orphan when this server joined the view, and has been silent since. See {@link SilenceReports}.
@@ -128,9 +136,27 @@ final class LocalSession implements ClientSession {
         answerUntilNanos = Math.min(nowNanos, confirmedNanos + thirdOfTimeoutNanos()) + thirdOfTimeoutNanos();
     }
 
+    /**
+     * Gives back the time that an outage took, and leaves the client enough to reconnect. A silent client gets the
+     * latter only once, or repeated outages would keep a dead session alive.
+     */
+    void resumeAfter(long outageMillis, long nowMillis) {
+        lastHeardMillis = Math.min(nowMillis, lastHeardMillis + outageMillis);
+        if (heardSinceOutage) {
+            heardSinceOutage = false;
+            long reconnectMillis = Math.min(RECONNECT_MILLIS_MIN + outageMillis, RECONNECT_MILLIS_MAX);
+            long leftMillis = Math.min(timeoutMillis, reconnectMillis);
+            lastHeardMillis = Math.max(lastHeardMillis, nowMillis + leftMillis - timeoutMillis);
+        }
+    }
+
+    boolean wasConnectedHere() {
+        return clientAddress != null;
+    }
+
     /** Whether this server may still have to expire it. */
     boolean canExpire() {
-        return timedHere && !closing && !released;
+        return (timedHere || wasConnectedHere()) && !closing && !released;
     }
 
     /** Whether its client may have sent something that this server has not read, because it cannot keep up. */
@@ -152,6 +178,7 @@ final class LocalSession implements ClientSession {
             return false;
         }
         connection = newConnection;
+        clientAddress = newConnection.channel.remoteAddress();
         newConnection.setSession(this);
         return true;
     }

@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * An expiry is an ordered close that carries the attach counter it was decided under, so it is refused when the client has come
  * again meanwhile, at whichever server.
  *
- * <p>A server outside the view (an observer or a standby voter) expires nobody. The members guard its sessions, as they do those of
- * a server that has left, and it reports periodically which ones it has heard from ({@link SessionReports}). A voter may leave the view
- * and return with its clients connected, so each view decides anew whether a session is timed here or reported.
+ * <p>The members also guard the sessions of a server outside the view (an observer or a standby voter), as they do those of a server
+ * that has left, and it reports periodically which ones it has heard from ({@link SessionReports}). Their timers start when it leaves
+ * the view, so it keeps running its own too: otherwise each demotion would give a dead client a new timeout.
  *
  * <p><b>Session time</b> does not run against a client that is still connected, or that the servers may be keeping out. For one that
  * has left it is real time. So timers stop while this server is cut off or cannot commit ({@link #suspend}), and a pause of this
@@ -79,13 +79,14 @@ public final class Sessions implements SessionListener {
     private final ExpiryQueue expiry;
     private final Map<Long, LocalSession> guarded = new HashMap<>();
     private final List<LocalSession> suspects = new ArrayList<>();
+    private final Map<Long, StoppedTimer> stopped = new HashMap<>();
+    /** Empty unless this process has just been paused; oldest first. */
+    private final List<ServerPause> pauses = new ArrayList<>();
     private final SessionReports reports;
     private final ExpiryGuard guard;
     private final long tickMillis;
     private final long idleTickMillis;
     private Outages outages = Outages.NONE;
-    /** Null unless this process has just been paused. */
-    private ServerPause pause;
     private EnsembleView view;
     /** The view since which this server has been a member. */
     private long joinedViewId;
@@ -151,6 +152,9 @@ public final class Sessions implements SessionListener {
      * so that a fail-over expires nobody whose client is still looking for a server.
      */
     public void viewBegan(EnsembleView newView) {
+        if (!stopped.isEmpty()) {
+            noticePause();
+        }
         EnsembleView before = view;
         boolean joins = newView.isMember() && (before == null || !before.isMember());
         joinedViewId = joins ? newView.viewId() : joinedViewId;
@@ -165,20 +169,35 @@ public final class Sessions implements SessionListener {
             boolean mine = !state.isForeign(sessionId) && (owner.equals(self()) || isGuardian(owner));
             LocalSession known = guarded.get(sessionId);
             if (known == null) {
-                if (mine) {
-                    LocalSession session = ofState(sessionId, now);
-                    session.takesSilence = joins && session.isOrphan;
-                    guard(session);
-                }
-            } else if (mine || known.connection != null) {
+                takeOver(sessionId, mine, joins, now);
+            } else if (mine || known.wasConnectedHere()) {
                 timeOrReport(known);
             } else {
                 guarded.remove(sessionId);
                 known.released = true;
             }
         });
+        stopped.clear();
+        if (!order.role().servesClients()) {
+            stopTimers();
+        }
         if (newView.isMember() && !joins && !before.members().containsAll(newView.members())) {
             SilenceReports.submit(order, newView.viewId(), guarded.values(), Math.min(now, suspendedMillis));
+        }
+    }
+
+    private void takeOver(long sessionId, boolean mine, boolean joins, long now) {
+        StoppedTimer timer = stopped.get(sessionId);
+        if (!mine && timer == null) {
+            return;
+        }
+        LocalSession session = ofState(sessionId, now);
+        session.takesSilence = joins && session.isOrphan;
+        if (timer != null) {
+            timer.resumeIn(session, state.sessionOwner(sessionId), now);
+        }
+        if (mine || session.wasConnectedHere()) {
+            guard(session);
         }
     }
 
@@ -188,7 +207,8 @@ public final class Sessions implements SessionListener {
         if (!session.timedHere) {
             mustReport = true;
             requestTick();
-        } else if (!session.scheduled) {
+        }
+        if (!session.scheduled) {
             expiry.add(session);
         }
     }
@@ -212,7 +232,12 @@ public final class Sessions implements SessionListener {
 
     /** This process is of no view any more: it keeps nobody's time. */
     public void leaveView() {
-        reportLast();
+        suspend();
+        for (LocalSession session : guarded.values()) {
+            if (session.wasConnectedHere() && !session.released && state.hasSession(session.id)) {
+                stopped.put(session.id, new StoppedTimer(session, state.sessionOwner(session.id), suspendedMillis));
+            }
+        }
         view = null;
         suspendedMillis = Long.MAX_VALUE;
         viewsLeft++;
@@ -225,8 +250,22 @@ public final class Sessions implements SessionListener {
 
     /** From here on nobody expires: clients cannot be served here. */
     public void suspend() {
-        suspendedMillis = Math.min(suspendedMillis, clock.nowMillis());
+        noticePause();
+        stopTimers();
         reportLast();
+    }
+
+    private void stopTimers() {
+        if (suspendedMillis != Long.MAX_VALUE) {
+            return;
+        }
+        suspendedMillis = clock.nowMillis();
+        pauses.clear(); // they may have kept clients out
+        for (LocalSession session : guarded.values()) {
+            if (session.isKeptWaiting()) {
+                touch(session, suspendedMillis);
+            }
+        }
     }
 
     /** The connections are about to close. As after a fail-over, each client gets a full timeout to find another server. */
@@ -236,30 +275,26 @@ public final class Sessions implements SessionListener {
         }
     }
 
-    /** Clients can be served again. Each gets a full timeout to come back, but only once, or outages would keep dead sessions alive. */
+    /** Clients can be served again, and the timers continue where they stopped. */
     public void resume() {
+        noticePause();
         long now = clock.nowMillis();
-        long pauseMillis = now - Math.min(now, suspendedMillis);
+        long outageMillis = now - Math.min(now, suspendedMillis);
         suspendedMillis = Long.MAX_VALUE;
         requestTick();
         for (LocalSession session : guarded.values()) {
-            if (session.heardSinceOutage) {
-                session.heardSinceOutage = false;
-                touch(session, now);
-            } else {
-                session.lastHeardMillis = Math.min(now, session.lastHeardMillis + pauseMillis);
-            }
+            session.resumeAfter(outageMillis, now);
         }
     }
 
-    /** Stops or restarts the timers as needed, and returns whether they are stopped. */
+    /** Stops or resumes the timers as needed, and returns whether they are stopped. */
     private boolean checkOutage() {
         if (!order.role().servesClients()) {
             return true;
         }
         boolean stalled = outages.isStalled();
         if (stalled) {
-            suspendedMillis = Math.min(suspendedMillis, clock.nowMillis());
+            stopTimers();
         } else if (suspendedMillis != Long.MAX_VALUE) {
             resume();
         }
@@ -452,9 +487,7 @@ public final class Sessions implements SessionListener {
         lastTickMillis = now;
         tickDueMillis = now + idleTickMillis;
         tickRequested = false;
-        if (pause != null) {
-            settlePause(now);
-        }
+        pauses.removeIf(pause -> settle(pause, now));
         if (view == null || !order.role().servesClients()) {
             return;
         }
@@ -463,10 +496,10 @@ public final class Sessions implements SessionListener {
         }
         reports.sendOverdue(view, now);
         guard.tick(guarded.values(), view.isMember(), options.get().minSessionTimeoutMillis());
-        if (!checkOutage() && view.isMember() && !confirming) {
+        if (!checkOutage() && !confirming) {
             findSilent(now);
         }
-        boolean expiresSoon = view.isMember() && (confirming || expiry.hasDueBy(now + idleTickMillis + LATE_MILLIS_MAX));
+        boolean expiresSoon = confirming || expiry.hasDueBy(now + idleTickMillis + LATE_MILLIS_MAX);
         if (mustReport || expiresSoon) {
             requestTick();
         }
@@ -488,27 +521,27 @@ public final class Sessions implements SessionListener {
             session.lastHeardMillis = Math.min(now, session.lastHeardMillis); // who was heard of since, too
         }
         lastReportMillis -= leftOutMillis; // the members may count the pause against the clients that are connected here
-        if (pause == null || pause.minMillis < lateMillis) {
-            pause = new ServerPause(clock.exactNanos() - TimeUnit.MILLISECONDS.toNanos(leftOutMillis), now, lateMillis, leftOutMillis);
-        }
+        pauses.add(new ServerPause(clock.exactNanos() - TimeUnit.MILLISECONDS.toNanos(leftOutMillis), now, lateMillis, leftOutMillis));
     }
 
-    private void settlePause(long now) {
+    /** Returns whether the pause has been dealt with. */
+    private boolean settle(ServerPause pause, long now) {
         requestTick();
         if (view == null || !view.isMember() || suspendedMillis != Long.MAX_VALUE || outages.mayHaveKeptClientsOut(pause.beganNanos)) {
-            pause = null;
-        } else if (pause.finishReading(now)) {
-            chargePause();
-        } else if (!pause.isRecent(now) && !hasDueBy(pause.endMillis)) {
-            pause = null;
+            return true;
         }
+        if (pause.finishReading(now)) {
+            charge(pause);
+            return false;
+        }
+        return !pause.isRecent(now) && !hasDueBy(pause.endMillis);
     }
 
     private boolean hasDueBy(long millis) {
         return expiry.hasDueBy(millis) || suspects.stream().anyMatch(session -> expiry.dueMillis(session) <= millis);
     }
 
-    private void chargePause() {
+    private void charge(ServerPause pause) {
         stoodStill = true; // the handshakes that have waited, here or elsewhere, go before the second marker
         Set<LocalSession> beingChecked = Set.copyOf(suspects);
         expiry.clear();
@@ -524,17 +557,18 @@ public final class Sessions implements SessionListener {
 
     /** A handshake or a hang-up was read, so more may be left from a pause. Members of an ensemble must finish reading together. */
     public void connectionChanged() {
-        if (pause != null && view != null && isAlone()) {
-            pause.extendReading(clock.nowMillis());
+        if (!pauses.isEmpty() && view != null && isAlone()) {
+            pauses.forEach(pause -> pause.extendReading(clock.nowMillis()));
         }
     }
 
     /** Whether a handshake for this session, or for a new one (0), must wait for a later tick. See {@link ServerPause}. */
     public boolean holdsHandshake(long sessionId, int requestedTimeoutMillis) {
         noticePause();
-        if (pause == null) {
-            return false;
-        }
+        return pauses.stream().anyMatch(pause -> holdsHandshake(pause, sessionId, requestedTimeoutMillis));
+    }
+
+    private boolean holdsHandshake(ServerPause pause, long sessionId, int requestedTimeoutMillis) {
         if (sessionId == 0) {
             return pause.outlasts(options.get().negotiate(requestedTimeoutMillis));
         }
