@@ -3,6 +3,7 @@ package org.lockstep.frontend;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,7 @@ final class Pipeline {
     private final CountFetches countFetches;
     private final Authenticator authenticator;
     private final ReplayStage replays;
+    private final RestoreHeartbeats heartbeats;
     private final ExpiryGuard expiryGuard;
     private final Admission admission;
     private final LongReads longReads;
@@ -79,6 +81,7 @@ final class Pipeline {
         this.countFetches = new CountFetches(order);
         this.authenticator = authenticator;
         this.replays = replays;
+        this.heartbeats = new RestoreHeartbeats(expiryGuard, clock);
         this.expiryGuard = expiryGuard;
         this.admission = admission;
         this.replies = replies;
@@ -144,6 +147,7 @@ final class Pipeline {
             request.markUnknown();
         }
         fetches.arrived(request);
+        heartbeats.arrived(request);
         advance(connection);
         connection.queue.returnFrame(request);
     }
@@ -273,7 +277,8 @@ final class Pipeline {
         return reads.streamedBytes();
     }
 
-    void tick() {
+    void tick(Collection<Connection> open) {
+        heartbeats.tick(open);
         admission.tick();
         streams.tick();
     }
@@ -308,6 +313,7 @@ final class Pipeline {
         FetchStage.cancel(connection);
         longReads.cancel(connection);
         replays.closed(connection);
+        heartbeats.closed(connection);
         streams.closed(connection);
         admission.closed(connection);
         if (providerWrites != null) {

@@ -44,7 +44,7 @@ final class ReadStage implements Stage {
 
     private static final long ZXID_OF_UNKNOWN_OPCODE = -1;
     /** The xid of the reply to a ping, whatever the request's was. */
-    private static final int PING_XID = -2;
+    static final int PING_XID = -2;
     /** The limit on a reply that is built in one piece. */
     private static final int REPLY_BYTES_MAX =
             (int) Math.min(UnreadOutput.OF_ONE_BYTES_MAX, MemoryShare.CURRENT_REPLY.ofHeap());

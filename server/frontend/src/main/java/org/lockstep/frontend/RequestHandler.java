@@ -147,7 +147,7 @@ final class RequestHandler implements Connection.Host {
     }
 
     void tick() {
-        pipeline.tick();
+        pipeline.tick(open);
         positions.tick();
         if (unreadOutput.usedBytes() > 0) {
             unreadOutput.refresh();

@@ -126,6 +126,8 @@ final class FrontendRig implements AutoCloseable {
         private Runnable after = () -> {};
         private Runnable roomMade = () -> {};
         private Consumer<byte[]> sessionReports;
+        private final Deque<Runnable> afterLongWrite = new ArrayDeque<>();
+        private boolean inLongWrite;
         private boolean holding;
         private boolean lagging;
         private boolean full;
@@ -278,6 +280,25 @@ final class FrontendRig implements AutoCloseable {
             submitted.add(opcode);
             (holding ? held : log).add(entry);
             schedule();
+        }
+
+        @Override
+        public void whenWhole(Runnable task) {
+            if (inLongWrite) {
+                afterLongWrite.add(task);
+            } else {
+                task.run();
+            }
+        }
+
+        /** Holds up the work that must wait for the end of a slot. */
+        void longWrite(boolean value) {
+            run(() -> {
+                inLongWrite = value;
+                while (!inLongWrite && !afterLongWrite.isEmpty()) {
+                    afterLongWrite.poll().run();
+                }
+            });
         }
 
         @Override

@@ -9,7 +9,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
@@ -150,6 +152,12 @@ final class RawClient implements Closeable {
 
     static JuteWriter setBody(String path, String data) {
         return new JuteWriter().writeString(path).writeString(data).writeInt(-1);
+    }
+
+    /** The body of a setWatches for that many missing znodes. */
+    static JuteWriter restoreBody(String prefix, int count) {
+        List<String> paths = IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+        return new JuteWriter().writeLong(0).writeInt(0).writeStrings(paths).writeInt(0);
     }
 
     static JuteWriter getBody(String path, boolean watch) {

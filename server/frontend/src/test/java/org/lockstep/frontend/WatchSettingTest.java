@@ -25,4 +25,21 @@ class WatchSettingTest {
         }
         assertEquals(List.of(1, 2, 3), set);
     }
+
+    @Test
+    void clientsFinishInTurnUnlessOneHasVeryManyPieces() {
+        WatchSetting setting = new WatchSetting(new BackgroundTasks(loop::add, () -> Turn.ENDLESS), Runnable::run);
+        StringBuilder set = new StringBuilder();
+        restore(setting, set, 'a', 3);
+        restore(setting, set, 'b', WatchSetting.IN_A_ROW_MAX + 2);
+        restore(setting, set, 'c', 3);
+        loop.poll().run();
+        assertEquals("aaa" + "b".repeat(WatchSetting.IN_A_ROW_MAX) + "cccbb", set.toString());
+    }
+
+    private static void restore(WatchSetting setting, StringBuilder set, char client, int pieces) {
+        if (pieces > 0) {
+            setting.execute(() -> restore(setting, set.append(client), client, pieces - 1));
+        }
+    }
 }

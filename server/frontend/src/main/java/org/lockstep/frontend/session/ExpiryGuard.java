@@ -48,21 +48,26 @@ public final class ExpiryGuard implements Stage {
 
     @Override
     public Outcome process(Request read) {
-        if (!(read.connection.session() instanceof LocalSession session)
+        return mayAnswer(read.connection) ? Outcome.NEXT : Outcome.NOT_YET;
+    }
+
+    /** Whether the session is confirmed. If not, asks for that, and resumes the connection when it is. */
+    public boolean mayAnswer(Connection connection) {
+        if (!(connection.session() instanceof LocalSession session)
                 || session.isReadOnly()
                 || clock.nanos() < session.answerUntilNanos
                 || clock.nanos() < leasedNanos + session.thirdOfTimeoutNanos()
                 || clock.nanos() < lastLeasedNanos() + session.thirdOfTimeoutNanos()
                 || checkLease()) {
-            return Outcome.NEXT;
+            return true;
         }
         if (session.timedHere) {
-            awaitingLease.add(read.connection);
+            awaitingLease.add(connection);
             lease.whenLeased(this::retry);
         } else {
             reports.confirm(session);
         }
-        return Outcome.NOT_YET;
+        return false;
     }
 
     /** Closes the connection if its session may have expired while a ping waited for its turn. Returns if it did. */
