@@ -52,7 +52,7 @@ class RefusedWatchTest {
         bystander.multi(IntStream.range(0, ZNODES)
                 .mapToObj(i -> Op.create(root + "/" + i, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
                 .toList());
-        fillBudget();
+        List<BulkSession> others = fillBudget();
 
         CuratorFramework curator = SERVER.closeLater(CuratorFrameworkFactory.builder()
                 .connectString(SERVER.connectString())
@@ -66,7 +66,7 @@ class RefusedWatchTest {
         Await.until("the application learns of the refusal", () -> states.contains(ConnectionState.SUSPENDED));
         assertEquals(null, bystander.exists("/modest", true));
 
-        // The server disconnects the client with the most watches.
+        others.get(0).close();
         Await.until("the cache is complete", () -> cachedChildren.getAsInt() == ZNODES);
         bystander.delete(root + "/0", -1);
         Await.until("the cache follows changes", () -> cachedChildren.getAsInt() == ZNODES - 1);
@@ -74,7 +74,7 @@ class RefusedWatchTest {
     }
 
     /** Leaves less than 200 bytes beside the reserve. A refusal would close a connection, and free its watches. */
-    private static void fillBudget() throws Exception {
+    private static List<BulkSession> fillBudget() throws Exception {
         Await.until("earlier watches are gone", () -> gauge("zk_memory_watches_bytes") == 0);
         List<BulkSession> sessions = new ArrayList<>();
         long free;
@@ -85,6 +85,7 @@ class RefusedWatchTest {
                     List.of(), BulkSession.paths(sessions.size() * 1000L, (int) Math.min(1000, free / 200))));
             sessions.add(session);
         }
+        return sessions;
     }
 
     private static long gauge(String name) throws IOException {

@@ -52,7 +52,6 @@ final class ClientMemory {
      * admit ephemerals that this one would have refused, and every server must keep them.
      */
     void shedExcessWatches() {
-        makeRoomForRefusedClient();
         long excessBytes = state.excessWatchBytes();
         if (excessBytes == 0) {
             return;
@@ -62,17 +61,6 @@ final class ClientMemory {
         for (int i = 0; i < connections.size() && excessBytes > 0; i++) {
             excessBytes -= state.watchBytesOf(connections.get(i));
             connections.get(i).close(Refusal.WATCHES, ReadStage.NO_ROOM_FOR_WATCHES);
-        }
-    }
-
-    /** Otherwise a client that leaks watches could keep one with far fewer from ever restoring its own. */
-    private void makeRoomForRefusedClient() {
-        long refusedBytes = state.takeSmallestWatchRefusal();
-        if (refusedBytes != Long.MAX_VALUE) {
-            open.stream()
-                    .max(Comparator.comparingLong(state::watchBytesOf))
-                    .filter(largest -> state.watchBytesOf(largest) > 2 * refusedBytes)
-                    .ifPresent(largest -> largest.close(Refusal.WATCHES, ReadStage.NO_ROOM_FOR_WATCHES));
         }
     }
 }

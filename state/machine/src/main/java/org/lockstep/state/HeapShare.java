@@ -57,6 +57,21 @@ public record HeapShare(long ofOneBytesMax, long ofAllBytesMax, long sharedBytes
         return ofOne + cost <= ofOneBytesMax && haveRoomInAll(cost, ofOne, ofAll, otherBytes);
     }
 
+    /** Whether a client may restore what it had on an earlier connection. That may use half of the reserve. */
+    public boolean haveRoomToRestore(long cost, long ofOne, long ofAll, long otherBytes) {
+        return fitsReserve(cost, ofOne, ofAll, otherBytes, 2);
+    }
+
+    /** Whether a client may take again what it has had on this connection. That may use three quarters of the reserve. */
+    public boolean haveRoomToRenew(long cost, long ofOne, long ofAll, long otherBytes) {
+        return fitsReserve(cost, ofOne, ofAll, otherBytes, 3);
+    }
+
+    private boolean fitsReserve(long cost, long ofOne, long ofAll, long otherBytes, int quarters) {
+        long softBytes = softLimit(otherBytes);
+        return ofOne + cost <= ofOneBytesMax && ofAll + cost <= softBytes + (hardLimit(otherBytes) - softBytes) / 4 * quarters;
+    }
+
     /** As {@link #haveRoom}, without the limit for one client. */
     public boolean haveRoomInAll(long cost, long ofOne, long ofAll, long otherBytes) {
         return ofAll + cost <= softLimit(otherBytes)

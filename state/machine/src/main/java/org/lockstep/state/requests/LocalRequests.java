@@ -77,11 +77,12 @@ public final class LocalRequests {
         List<String> child = readPaths(in);
         List<String> persistent = withPersistent ? readPaths(in) : List.of();
         List<String> recursive = withPersistent ? readPaths(in) : List.of();
-        boolean all = setAll(data, path -> watches.takeFired(watcher, OneShotKind.DATA, path) || setDataWatch(path, seenZxid, watcher))
+        boolean all = watches.restore(() ->
+                setAll(data, path -> watches.takeFired(watcher, OneShotKind.DATA, path) || setDataWatch(path, seenZxid, watcher))
                 && setAll(exist, path -> watches.takeFired(watcher, OneShotKind.EXIST, path) || setExistWatch(path, watcher))
                 && setAll(child, path -> watches.takeFired(watcher, OneShotKind.CHILD, path) || setChildWatch(path, seenZxid, watcher))
                 && setAll(persistent, path -> watches.addPersistent(path, watcher))
-                && setAll(recursive, path -> watches.addRecursive(path, watcher));
+                && setAll(recursive, path -> watches.addRecursive(path, watcher)));
         return all ? ErrorCode.OK : Reads.NO_ROOM_FOR_WATCH;
     }
 

@@ -65,6 +65,10 @@ final class RestoredWatches {
      * Sets the persistent watches, then finds the one-shot watches that they cover. Returns whether it has finished.
      */
     boolean set(Turn turn) {
+        return watches.restore(() -> setNext(turn));
+    }
+
+    private boolean setNext(Turn turn) {
         for (int list = RECURSIVE_LIST; list >= 0; list--) {
             while (left[list] > 0) {
                 left[list]--;

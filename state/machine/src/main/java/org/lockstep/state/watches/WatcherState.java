@@ -13,6 +13,8 @@ final class WatcherState {
     final WatchedPaths childWatches;
     /** What its watches would take if it shared no path. The {@link HeapShare} of one client limits this. */
     long bytes;
+    /** The most that {@link #bytes} has been. */
+    long peakBytes;
     /** The last firing that reached this watcher, so that it gets one event however many of its watches match. */
     long lastFiring;
     boolean isGone;

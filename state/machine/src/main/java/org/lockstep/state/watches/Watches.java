@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -46,6 +47,7 @@ public final class Watches {
     private long slotBytes;
     private long refusedCount;
     private long smallestRefusedBytes = Long.MAX_VALUE;
+    private boolean restoring;
     private long firing;
     private long steps;
     /** Of connections that are gone, with watches yet to be dropped. */
@@ -110,12 +112,13 @@ public final class Watches {
         int modes = watches.modes(state.id);
         boolean becomesRecursive = (mode & ~modes) == PathWatches.RECURSIVE;
         long cost = (modes == 0 ? unsharedBytes(watches) : 0) + (becomesRecursive ? PathPrefixes.costBytes(path) : 0);
-        if (cost > 0 && !limits.haveRoom(cost, state.bytes, bytes(), ephemeralBytes.getAsLong())) {
+        if (cost > 0 && !hasRoom(state, cost)) {
             refusedCount++;
             smallestRefusedBytes = Math.min(smallestRefusedBytes, state.bytes + cost);
             return false;
         }
         state.bytes += cost;
+        state.peakBytes = Math.max(state.peakBytes, state.bytes);
         table.watchCount += modes == 0 ? 1 : 0;
         if (becomesRecursive) {
             recursive.add(path, watches);
@@ -127,6 +130,25 @@ public final class Watches {
         pathsOf(table, state).put(watches, modes | mode);
         slotBytes += watches.slotBytes();
         return true;
+    }
+
+    /** New watches are refused first, then restored ones, and last those that replace watches that have fired. */
+    private boolean hasRoom(WatcherState state, long cost) {
+        long allBytes = bytes();
+        long otherBytes = ephemeralBytes.getAsLong();
+        return limits.haveRoom(cost, state.bytes, allBytes, otherBytes)
+                || restoring && limits.haveRoomToRestore(cost, state.bytes, allBytes, otherBytes)
+                || state.bytes + cost <= state.peakBytes && limits.haveRoomToRenew(cost, state.bytes, allBytes, otherBytes);
+    }
+
+    /** Runs {@code additions}, whose watches a client had on an earlier connection, and returns its result. */
+    public boolean restore(BooleanSupplier additions) {
+        restoring = true;
+        try {
+            return additions.getAsBoolean();
+        } finally {
+            restoring = false;
+        }
     }
 
     /** What the only watch on a path takes, with its places in the index and in its watcher's list. */

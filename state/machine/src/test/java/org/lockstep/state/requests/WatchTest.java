@@ -399,6 +399,34 @@ class WatchTest {
     }
 
     @Test
+    void grantedWatchesComeBeforeNewOnes() {
+        rig.machine.limitWatches(new HeapShare(1_000_000, 1_000_000));
+        String large = "/" + "x".repeat(5_000);
+        assertEquals(ErrorCode.NO_NODE, rig.read(OpCode.EXISTS, large, watcher).err());
+        assertEquals(ErrorCode.OK, watches(OpCode.REMOVE_WATCHES, large, 3));
+        Recorder greedy = new Recorder();
+        int taken = 0;
+        while (rig.read(OpCode.EXISTS, "/greedy" + taken, greedy).err() == ErrorCode.NO_NODE) {
+            taken++;
+        }
+        assertEquals(ErrorCode.BAD_ARGUMENTS, rig.read(OpCode.EXISTS, large, new Recorder()).err());
+
+        int restored = 0;
+        while (restoreForNewConnection(large + restored) == ErrorCode.OK) {
+            restored++;
+        }
+        assertEquals(6, restored, "half of the reserve");
+        assertEquals(ErrorCode.NO_NODE, rig.read(OpCode.EXISTS, large, watcher).err(), "it has had this much");
+        assertEquals(ErrorCode.BAD_ARGUMENTS, rig.read(OpCode.EXISTS, large + "more", watcher).err());
+        assertEquals(ErrorCode.NO_NODE, rig.read(OpCode.EXISTS, "/modest", new Recorder()).err());
+    }
+
+    private int restoreForNewConnection(String path) {
+        byte[] body = Rig.body(out -> out.writeLong(0).writeInt(0).writeStrings(List.of(path)).writeInt(0));
+        return rig.read(OpCode.SET_WATCHES, body, new Recorder()).err();
+    }
+
+    @Test
     void whoHasFewWatchesGetsMoreAlsoWhenOthersTookAllRoom() {
         rig.machine.limitWatches(new HeapShare(1_000_000, 1_000_000));
         Recorder greedy = new Recorder();
