@@ -162,6 +162,10 @@ final class Replies {
 
     private void record(Request request, long zxid) {
         KeeperClients.answered(request);
+        Request first = request.connection.queue.first(); // a ping may pass a restore
+        if (first != null && !ReplayStage.isSetWatches(first)) {
+            request.connection.session().answered(clock);
+        }
         remove(request);
         ConnectionStats ofConnection = request.connection.channel.stats();
         long latencyMillis = (clock.nanos() - request.receivedNanos()) / 1_000_000;

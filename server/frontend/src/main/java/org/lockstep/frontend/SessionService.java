@@ -129,6 +129,9 @@ final class SessionService {
 
     void closed(Connection connection) {
         sessions.connectionChanged();
+        if (isServing()) {
+            sessions.refused().closed(connection);
+        }
         held.remove(connection);
         handshakeQueue.closed(connection);
     }

@@ -24,6 +24,9 @@ public interface ClientSession {
     /** Records that a request has arrived, or may have while the server was not reading. */
     void heard(long nowMillis);
 
+    /** Records that a request was answered, apart from authentication and the restore of watches. */
+    void answered(FrontendClock clock);
+
     /** Records that the client's request to close the session has been submitted. */
     void markClosing();
 

@@ -200,6 +200,10 @@ public final class Handshakes {
             expireAsLost(connection, request);
             return false;
         }
+        if (sessions.refused().isOverdue(sessionId)) {
+            expireAsRefused(connection, sessionId);
+            return false;
+        }
         boolean knowsAllSessions = sessions.isAlone() && !order.freshReads().isFollowed();
         if (knowsAllSessions && !state.hasSession(sessionId) && !state.isFollower()) {
             // With other servers, only the order knows: even an observer can be ahead of this one.
@@ -209,13 +213,24 @@ public final class Handshakes {
         return true;
     }
 
+    private void expireAsRefused(Connection connection, long sessionId) {
+        LOG.warn(connection.channel.refused(Refusal.SESSION_GONE),
+                "Expiring session 0x{} of {}: its connections have been refused for a whole session timeout. Earlier log lines "
+                + "about this client give the reason", Long.toHexString(sessionId), connection.channel.remoteAddress());
+        expire(connection, sessionId);
+    }
+
     private void expireAsLost(Connection connection, ConnectRequest request) {
         long sessionId = request.sessionId();
         LOG.warn(connection.channel.refused(Refusal.LOST_WRITES),
                 "Expiring session 0x{}: its client has seen zxid 0x{}, which was lost in a power failure or a recovery, or because a volume "
                 + "lost data or was restored from a snapshot", Long.toHexString(sessionId), Long.toHexString(request.lastZxidSeen()));
+        expire(connection, sessionId); // sessions from before the loss are all known by now
+    }
+
+    private void expire(Connection connection, long sessionId) {
         sessions.dismiss(sessionId);
-        if (state.hasSession(sessionId)) { // sessions from before the loss are all known by now
+        if (state.hasSession(sessionId)) {
             sessions.expire(sessionId, state.attach(sessionId));
         }
         connection.channel.refuseSession();

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.config.SessionPasswords;
 import org.lockstep.frontend.connection.ClientSession;
 import org.lockstep.frontend.connection.Connection;
+import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.session.ReadOnlySessions.Origin;
 
 /**
@@ -25,10 +26,13 @@ final class LocalSession implements ClientSession {
     final long id;
     final int timeoutMillis;
     final int attach;
+    final long beganMillis;
     /** Null for an ordinary session. */
     private final @Nullable Origin readOnlyOrigin;
     /** By the monotonic clock. */
     long lastHeardMillis;
+    /** See {@link #answered}. */
+    long firstAnswerMillis = NEVER;
     /** The value of {@link #lastHeardMillis} when the session was due, but a late marker left its expiry in doubt. */
     long doubtedMillis = Long.MIN_VALUE;
     /** Null while no client is connected. */
@@ -71,6 +75,7 @@ final class LocalSession implements ClientSession {
         this.timeoutMillis = timeoutMillis;
         this.attach = attach;
         this.readOnlyOrigin = readOnlyOrigin;
+        this.beganMillis = nowMillis;
         this.lastHeardMillis = nowMillis;
     }
 
@@ -109,6 +114,13 @@ final class LocalSession implements ClientSession {
         lastHeardMillis = nowMillis;
         heardSinceOutage = true;
         unreported = true;
+    }
+
+    @Override
+    public void answered(FrontendClock clock) {
+        if (firstAnswerMillis == NEVER) {
+            firstAnswerMillis = clock.burstMillis();
+        }
     }
 
     @Override

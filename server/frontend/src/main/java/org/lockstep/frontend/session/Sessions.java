@@ -84,6 +84,7 @@ public final class Sessions implements SessionListener {
     private final List<ServerPause> pauses = new ArrayList<>();
     private final SessionReports reports;
     private final ExpiryGuard guard;
+    private final RefusedSessions refused;
     private final long tickMillis;
     private final long idleTickMillis;
     private Outages outages = Outages.NONE;
@@ -123,6 +124,7 @@ public final class Sessions implements SessionListener {
         this.lastReportMillis = lastTickMillis;
         this.reports = new SessionReports(order, clock);
         this.guard = new ExpiryGuard(order.freshReads(), reports, clock);
+        this.refused = new RefusedSessions(order, clock);
         order.setSessionReportListener(report -> SessionReports.decode(report, this::heardDirectly));
     }
 
@@ -143,6 +145,10 @@ public final class Sessions implements SessionListener {
     /** The stage that holds back replies for sessions that other servers may expire. */
     public ExpiryGuard expiryGuard() {
         return guard;
+    }
+
+    public RefusedSessions refused() {
+        return refused;
     }
 
     // ---- whose sessions
@@ -245,6 +251,7 @@ public final class Sessions implements SessionListener {
         suspects.clear();
         guarded.values().forEach(session -> session.released = true);
         guarded.clear();
+        refused.clear();
         expiry.clear();
     }
 
@@ -373,7 +380,11 @@ public final class Sessions implements SessionListener {
     @Override
     public void sessionSilent(long sessionId, long viewId, int silentMillis) {
         LocalSession session = guarded.get(sessionId);
-        if (session != null && session.takesSilence && viewId >= joinedViewId) {
+        if (viewId == SilenceReports.REFUSAL) {
+            if (view != null) { // an old report, replayed from the log, would pass for a recent one
+                refused.reported(sessionId, silentMillis);
+            }
+        } else if (session != null && session.takesSilence && viewId >= joinedViewId) {
             long dueBefore = expiry.dueMillis(session);
             session.lastHeardMillis = Math.min(session.lastHeardMillis, clock.nowMillis() - silentMillis);
             if (expiry.dueMillis(session) < dueBefore) {
@@ -408,6 +419,7 @@ public final class Sessions implements SessionListener {
 
     @Override
     public void sessionClosed(long sessionId) {
+        refused.forget(sessionId);
         LocalSession session = guarded.remove(sessionId);
         if (session == null) {
             return;
@@ -633,8 +645,10 @@ public final class Sessions implements SessionListener {
                 expiry.add(session); // at the next look
             } else {
                 session.closing = true;
+                Object address = session.wasConnectedHere() ? session.clientAddress : state.clientHost(session.id);
                 expire(session.id, session.attach, () -> // several members may ask, and only the first succeeds
-                        LOG.info("Expiring session 0x{}: no contact for {} ms", Long.toHexString(session.id), session.timeoutMillis));
+                        LOG.info("Expiring session 0x{}: no contact for {} ms; its last address was {}", Long.toHexString(session.id),
+                                session.timeoutMillis, address == null ? "not recorded" : address));
             }
         }
     }

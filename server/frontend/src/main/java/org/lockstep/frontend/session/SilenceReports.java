@@ -16,14 +16,14 @@ import org.lockstep.wire.OpCode;
  */
 @NullMarked
 final class SilenceReports {
+    /** In place of a view's id, marks a report for {@link RefusedSessions}. Older releases ignore it as outdated. */
+    static final long REFUSAL = -1;
+
     private static final int MAX_SESSIONS = 4000;
 
     private SilenceReports() {}
 
     static void submit(RequestOrder order, long viewId, Collection<LocalSession> sessions, long nowMillis) {
-        if (order.state().featureLevel() < SharedSettings.LEVEL_SESSION_PROGRESS) {
-            return;
-        }
         List<LocalSession> silent = sessions.stream()
                 .filter(session -> session.isOrphan && session.lastHeardMillis < nowMillis)
                 .toList();
@@ -34,8 +34,19 @@ final class SilenceReports {
                 int silentMillis = (int) Math.min(nowMillis - session.lastHeardMillis, session.timeoutMillis);
                 body.writeLong(session.id).writeInt(session.attach).writeInt(silentMillis);
             }
+            submit(order, body);
+        }
+    }
+
+    private static void submit(RequestOrder order, JuteWriter body) {
+        if (order.state().featureLevel() >= SharedSettings.LEVEL_SESSION_PROGRESS) {
             byte[] ids = Identities.NONE.encoded();
             order.submit(reply -> {}, OpCode.SESSIONS_SILENT, 0, 0, 0, ids, body.array(), 0, body.length());
         }
+    }
+
+    static void submitRefusal(RequestOrder order, LocalSession session, int refusedMillis) {
+        JuteWriter body = new JuteWriter().writeLong(REFUSAL).writeInt(1);
+        submit(order, body.writeLong(session.id).writeInt(session.attach).writeInt(refusedMillis));
     }
 }
