@@ -64,19 +64,24 @@ class OtherLanguagesTest {
     }
 
     private static String inC(String command) throws Exception {
-        return run(C_CLIENT.toString(), "-h", server.process.connectString(), "-c", command);
+        return run(directory, C_CLIENT.toString(), "-h", server.process.connectString(), "-c", command);
     }
 
     private static String kazoo(String... arguments) throws Exception {
+        return runKazoo(directory, "kazoo_client.py", arguments);
+    }
+
+    /** Runs a script from the test resources, and returns its output. */
+    static String runKazoo(Path directory, String name, String... arguments) throws Exception {
         Optional<String> python = python();
         assertTrue(python.isPresent(), "no kazoo: apt-get install python3-kazoo");
-        Path script = directory.resolve("kazoo_client.py");
+        Path script = directory.resolve(name);
         try (OutputStream out = Files.newOutputStream(script)) {
-            OtherLanguagesTest.class.getResourceAsStream("/kazoo_client.py").transferTo(out);
+            OtherLanguagesTest.class.getResourceAsStream("/" + name).transferTo(out);
         }
         List<String> command = new ArrayList<>(List.of(python.get(), script.toString()));
         command.addAll(List.of(arguments));
-        return run(command.toArray(String[]::new));
+        return run(directory, command.toArray(String[]::new));
     }
 
     /** The Python that has kazoo: the system's own may not be the first on the path. */
@@ -92,7 +97,7 @@ class OtherLanguagesTest {
         }).findFirst();
     }
 
-    private static String run(String... command) throws Exception {
+    private static String run(Path directory, String... command) throws Exception {
         Path output = Files.createTempFile(directory, "client", ".txt");
         Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
         boolean ended = process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
