@@ -1,7 +1,6 @@
 package org.lockstep.compat.clients;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,9 +30,11 @@ import org.lockstep.compat.wire.BulkSession;
 @Tag("slow")
 class RefusedLockHolderTest {
     @RegisterExtension
-    static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, options -> options.set("watchBytes", "256k")
-            .set("failureTimeout", "3000")
-            .set("maxSessionTimeout", Integer.toString(BulkSession.TIMEOUT_MILLIS)));
+    static final EnsembleExtension ENSEMBLE = new EnsembleExtension(
+            0,
+            options -> options.set("watchBytes", "256k")
+                    .set("failureTimeout", "3000")
+                    .set("maxSessionTimeout", Integer.toString(BulkSession.TIMEOUT_MILLIS)));
 
     private static final int SHORT_TIMEOUT_MILLIS = 6_000;
     private static final String LONG_PATH = "/" + "x".repeat(1_000);
@@ -83,20 +84,24 @@ class RefusedLockHolderTest {
 
     @Test
     void kazooLosesItsLockIfItRetriesRefusedWatches(@TempDir Path directory) throws Exception {
-        String output = OtherLanguagesTest.runKazoo(directory, "kazoo_refused.py", ENSEMBLE.processes().connectString());
+        String output = OtherLanguagesTest.runKazoo(
+                directory, "kazoo_refused.py", ENSEMBLE.processes().connectString());
         assertTrue(output.contains("the lock has passed on"), output);
     }
 
     @Test
     void theLogNamesTheAddressOfAnExpiredClientWhoseServerHasDied() throws Exception {
         String servers = ENSEMBLE.server(0).connectString();
-        ZooKeeper client = ENSEMBLE.closeLater(JavaClients.connect(servers, states -> new ZooKeeper(servers, 3_000, states)));
+        ZooKeeper client =
+                ENSEMBLE.closeLater(JavaClients.connect(servers, states -> new ZooKeeper(servers, 3_000, states)));
         String line = "0x%x: no contact for 3000 ms; its last address was 127.".formatted(client.getSessionId());
 
         ENSEMBLE.server(0).kill();
 
-        Await.until(line, () -> Files.readString(ENSEMBLE.server(1).logFile()).contains(line)
-                || Files.readString(ENSEMBLE.server(2).logFile()).contains(line));
+        Await.until(
+                line,
+                () -> Files.readString(ENSEMBLE.server(1).logFile()).contains(line)
+                        || Files.readString(ENSEMBLE.server(2).logFile()).contains(line));
     }
 
     /** A client that tries the servers in order, from {@code first} on. */
@@ -104,7 +109,8 @@ class RefusedLockHolderTest {
         List<InetSocketAddress> servers = ENSEMBLE.processes().addresses().subList(first, EnsembleExtension.VOTERS);
         CuratorFramework curator = ENSEMBLE.closeLater(CuratorFrameworkFactory.builder()
                 .connectString(ENSEMBLE.processes().connectString())
-                .zookeeperFactory((all, timeout, watcher, readOnly) -> new ZooKeeper(all, timeout, watcher, readOnly, new ServersInOrder(servers)))
+                .zookeeperFactory((all, timeout, watcher, readOnly) ->
+                        new ZooKeeper(all, timeout, watcher, readOnly, new ServersInOrder(servers)))
                 .sessionTimeoutMs(timeoutMillis)
                 .retryPolicy(new RetryNTimes(10, 100))
                 .ensembleTracker(false)
@@ -143,7 +149,8 @@ class RefusedLockHolderTest {
     private static void fillBudget(int server) throws IOException {
         long free;
         while ((free = gauge(server, "limit_bytes") - gauge(server, "bytes")) >= 200) {
-            BulkSession session = ENSEMBLE.closeLater(new BulkSession(ENSEMBLE.processes().addresses().get(server)));
+            BulkSession session = ENSEMBLE.closeLater(
+                    new BulkSession(ENSEMBLE.processes().addresses().get(server)));
             assertTrue(session.watch(List.of(), BulkSession.paths(free * 200, (int) Math.min(200, free / 200))));
         }
     }

@@ -47,7 +47,8 @@ final class RestoreHeartbeats {
         if (!active) {
             return;
         }
-        List<Connection> waiting = open.stream().filter(RestoreHeartbeats::waits).toList();
+        List<Connection> waiting =
+                open.stream().filter(RestoreHeartbeats::waits).toList();
         active = !waiting.isEmpty();
         if (active) {
             clock.refresh();

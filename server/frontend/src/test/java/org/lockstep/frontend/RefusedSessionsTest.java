@@ -32,7 +32,8 @@ class RefusedSessionsTest {
     enum Refused {
         RESTORE(OpCode.SET_WATCHES, RawClient.restoreBody("/w", 1_000)),
         RESTORE_IN_PIECES(OpCode.SET_WATCHES, RawClient.restoreBody("/w", 10_000)),
-        PERSISTENT_RESTORE(OpCode.SET_WATCHES2, RawClient.restoreBody("", 0).writeInt(0).writeStrings(List.of(TOO_LONG))),
+        PERSISTENT_RESTORE(
+                OpCode.SET_WATCHES2, RawClient.restoreBody("", 0).writeInt(0).writeStrings(List.of(TOO_LONG))),
         NEW_WATCH(OpCode.EXISTS, RawClient.getBody(TOO_LONG, true)),
         OVERSIZED_RESTORE(OpCode.SET_WATCHES, RawClient.restoreBody(TOO_LONG, 60)),
         UNKNOWN_REQUEST(7777, new JuteWriter());

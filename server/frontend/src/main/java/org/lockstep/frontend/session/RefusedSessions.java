@@ -45,7 +45,9 @@ public final class RefusedSessions {
         long now = clock.nowMillis();
         Series earlier = bySession.get(session.id);
         if (refusal != null && keptFromWorking(refusal, session, now)) {
-            long refusedMillis = earlier != null && session.beganMillis - earlier.lastMillis() < session.timeoutMillis ? now - earlier.firstMillis() : 0;
+            long refusedMillis = earlier != null && session.beganMillis - earlier.lastMillis() < session.timeoutMillis
+                    ? now - earlier.firstMillis()
+                    : 0;
             share(session, (int) Math.min(refusedMillis, session.timeoutMillis));
         } else if (earlier != null && session.firstAnswerMillis != LocalSession.NEVER) {
             share(session, SERVED);
@@ -59,11 +61,19 @@ public final class RefusedSessions {
             // A cache gets some answers after each reconnection, until it reaches the same limit.
             case WATCHES -> unanswered || nowMillis - session.firstAnswerMillis < session.timeoutMillis / 3;
             // These concern single requests. As on ZooKeeper, a client that gets others through keeps its session.
-            case FRAME_SIZE, LARGE_REQUEST, MALFORMED, UNAUTHENTICATED, PROVIDER, UNFINISHED_INPUT, UNREAD_OUTPUT, INTERNAL_ERROR -> unanswered;
+            case FRAME_SIZE,
+                    LARGE_REQUEST,
+                    MALFORMED,
+                    UNAUTHENTICATED,
+                    PROVIDER,
+                    UNFINISHED_INPUT,
+                    UNREAD_OUTPUT,
+                    INTERNAL_ERROR -> unanswered;
             // Sessions survive outages and overload.
             case DROPPED, NOT_SERVING, READ_TIMEOUT, STALE -> false;
             // A refused handshake renews nothing.
-            case CONNECTION_LIMIT, OPEN_FILES, SILENT, TLS, CLIENT_AHEAD, LOST_WRITES, SESSION_PASSWORD, SESSION_GONE -> false;
+            case CONNECTION_LIMIT, OPEN_FILES, SILENT, TLS, CLIENT_AHEAD, LOST_WRITES, SESSION_PASSWORD, SESSION_GONE ->
+                false;
             // The application gets an error, and keeps its connection.
             case THROTTLED, REQUEST_LIMIT, DISK_LOW, QUOTA, READ_ONLY, ANSWER_SIZE -> false;
         };
