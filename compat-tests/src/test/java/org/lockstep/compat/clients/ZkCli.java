@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** ZooKeeper's own command line, {@code ZooKeeperMain}, in a process of its own, fed through its standard input. */
-final class ZkCli implements AutoCloseable {
+public final class ZkCli implements AutoCloseable {
     private static final String MAIN_CLASS = "org.apache.zookeeper.ZooKeeperMain";
     static final String CONNECTED = "WatchedEvent state:SyncConnected type:None path:null zxid: -1";
 
@@ -42,8 +42,8 @@ final class ZkCli implements AutoCloseable {
     }
 
     /** What a run of one command printed, and its exit code. */
-    record Result(int exitCode, List<String> lines) {
-        void assertOk(String line) {
+    public record Result(int exitCode, List<String> lines) {
+        public void assertOk(String line) {
             assertEquals(0, exitCode, lines.toString());
             assertTrue(lines.contains(line), () -> "no line <" + line + "> in " + lines);
         }
@@ -55,7 +55,7 @@ final class ZkCli implements AutoCloseable {
     }
 
     /** Runs one command in a process of its own. */
-    static Result once(String connectString, String... command) throws Exception {
+    public static Result once(String connectString, String... command) throws Exception {
         try (ZkCli cli = start(connectString, command)) {
             cli.in.close();
             return new Result(cli.awaitExit(), cli.rest());

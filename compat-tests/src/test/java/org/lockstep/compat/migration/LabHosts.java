@@ -37,9 +37,17 @@ final class LabHosts implements AutoCloseable {
 
         /** SIGSTOP stands in for an atomic snapshot. */
         void copyDiskTo(Host target) throws IOException {
-            server.freeze();
-            Command.runSlow("cp", "-aT", server.dataDir().toString(), target.server.dataDir().toString());
-            server.thaw();
+            if (server.isAlive()) {
+                server.freeze();
+            }
+            Command.runSlow(
+                    "cp",
+                    "-aT",
+                    server.dataDir().toString(),
+                    target.server.dataDir().toString());
+            if (server.isAlive()) {
+                server.thaw();
+            }
         }
 
         /** Any packet to a neighbour leaves an entry in the ARP table. */
@@ -57,7 +65,12 @@ final class LabHosts implements AutoCloseable {
                     .heapMegabytes(128)
                     .jvmFlag("-Dlockstep.bootId=" + UUID.randomUUID())
                     .set("lagTimeout", "off");
-            all.add(new Host(i % 3 + 1, network.peerAddress(i), options, new LockstepProcess(options), network.commandPrefix(i)));
+            all.add(new Host(
+                    i % 3 + 1,
+                    network.peerAddress(i),
+                    options,
+                    new LockstepProcess(options),
+                    network.commandPrefix(i)));
         }
         production = all.subList(0, 3);
         staging = all.subList(3, 6);

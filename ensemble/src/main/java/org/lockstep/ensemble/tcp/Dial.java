@@ -61,8 +61,13 @@ final class Dial {
         InetAddress known = kind == Hello.Kind.ORDER ? null : transport.peer(address.serverId()).connectedIp(address);
         if (known != null) {
             transport.execute(() -> connect(known));
-            return;
+        } else {
+            startAtListedHost();
         }
+    }
+
+    /** Looks the name up, even if there is a connection to that server. */
+    void startAtListedHost() {
         byte[] literal = NetUtil.createByteArrayFromIpAddressString(address.host());
         if (literal != null) {
             transport.execute(() -> connect(of(literal)));

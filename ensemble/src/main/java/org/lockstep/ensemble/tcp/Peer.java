@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>The connected one stays.</b> Whoever comes while a connection stands waits until that has answered a ping, and is refused
  * then. If it does not answer in time it is a dead process's, and is closed first; so nothing of a dead process comes after
- * the first word of its successor, and a second process with the same id never takes the place of a living one.
+ * the first word of its successor, and a second process with the same id takes the place of a living one only if it
+ * runs at the listed address ({@link CopyGuard}).
  *
  * <p><b>A {@link Lifeline}</b> beside the connection tells when the process is dead.
  *
@@ -367,6 +368,9 @@ final class Peer implements Dial.Outcome {
         }
         transport.refuse(newcomer.channel(), Refusal.DUPLICATE_ID, "it claims to be server " + serverId()
                 + ", but another process at " + connection.remote() + " already uses that myid");
+        if (!guest) {
+            transport.copies().onDuplicate(connection, newcomer.hello().member(), ordered, attempts++);
+        }
     }
 
     private void begin(PeerConnection connection) {

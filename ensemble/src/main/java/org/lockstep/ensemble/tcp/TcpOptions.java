@@ -5,6 +5,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import org.lockstep.ensemble.core.BulkSender;
 import org.lockstep.ensemble.core.PeerAddress;
+import org.lockstep.ensemble.core.PeerFilter;
 
 /**
  * How a server talks to the others. Times in milliseconds.
@@ -21,9 +22,11 @@ import org.lockstep.ensemble.core.PeerAddress;
  * @param lookup how names are looked up
  * @param security protects the connections; null leaves them as they are
  * @param elsewhere where servers are tried, too, that are not found at their address
+ * @param filter decides which of the peers' addresses are dialed
  */
 public record TcpOptions(PeerAddress self, List<PeerAddress> peers, boolean listenOnAllIps, int frameBytesMax, long queueBytesMax,
-        long handshakeMillis, long silenceMillis, long probeMillis, NameLookup lookup, PeerSecurity security, List<PeerAddress> elsewhere) {
+        long handshakeMillis, long silenceMillis, long probeMillis, NameLookup lookup, PeerSecurity security, List<PeerAddress> elsewhere,
+        PeerFilter filter) {
     private static final int FRAME_BYTES_MAX = 16 << 20;
     private static final long QUEUE_BYTES_MAX = 64L << 20;
     private static final int FIELD_BYTES = 64 << 10;
@@ -51,46 +54,51 @@ public record TcpOptions(PeerAddress self, List<PeerAddress> peers, boolean list
     /** The defaults for these servers. */
     public static TcpOptions of(PeerAddress self, List<PeerAddress> peers) {
         return new TcpOptions(self, peers, false, FRAME_BYTES_MAX, QUEUE_BYTES_MAX, 2000, 2000, 1000, InetAddress::getAllByName,
-                null, List.of());
+                null, List.of(), PeerFilter.NONE);
     }
 
     TcpOptions withPeers(List<PeerAddress> others) {
         return new TcpOptions(self, others, listenOnAllIps, frameBytesMax, queueBytesMax, handshakeMillis, silenceMillis, probeMillis,
-                lookup, security, elsewhere);
+                lookup, security, elsewhere, filter);
     }
 
     TcpOptions withSelf(PeerAddress moved) {
         return new TcpOptions(moved, peers, listenOnAllIps, frameBytesMax, queueBytesMax, handshakeMillis, silenceMillis, probeMillis,
-                lookup, security, elsewhere);
+                lookup, security, elsewhere, filter);
     }
 
     public TcpOptions withListenOnAllIps(boolean value) {
         return new TcpOptions(self, peers, value, frameBytesMax, queueBytesMax, handshakeMillis, silenceMillis, probeMillis,
-                lookup, security, elsewhere);
+                lookup, security, elsewhere, filter);
     }
 
     public TcpOptions withLookup(NameLookup value) {
         return new TcpOptions(self, peers, listenOnAllIps, frameBytesMax, queueBytesMax, handshakeMillis, silenceMillis,
-                probeMillis, value, security, elsewhere);
+                probeMillis, value, security, elsewhere, filter);
     }
 
     public TcpOptions withBounds(int frameBytes, long queueBytes) {
         return new TcpOptions(self, peers, listenOnAllIps, frameBytes, queueBytes, handshakeMillis, silenceMillis, probeMillis,
-                lookup, security, elsewhere);
+                lookup, security, elsewhere, filter);
     }
 
     public TcpOptions withTimes(long handshake, long silence, long probe) {
         return new TcpOptions(self, peers, listenOnAllIps, frameBytesMax, queueBytesMax, handshake, silence, probe, lookup,
-                security, elsewhere);
+                security, elsewhere, filter);
     }
 
     public TcpOptions withSecurity(PeerSecurity value) {
         return new TcpOptions(self, peers, listenOnAllIps, frameBytesMax, queueBytesMax, handshakeMillis, silenceMillis,
-                probeMillis, lookup, value, elsewhere);
+                probeMillis, lookup, value, elsewhere, filter);
     }
 
     public TcpOptions withElsewhere(List<PeerAddress> value) {
         return new TcpOptions(self, peers, listenOnAllIps, frameBytesMax, queueBytesMax, handshakeMillis, silenceMillis,
-                probeMillis, lookup, security, value);
+                probeMillis, lookup, security, value, filter);
+    }
+
+    public TcpOptions withFilter(PeerFilter value) {
+        return new TcpOptions(self, peers, listenOnAllIps, frameBytesMax, queueBytesMax, handshakeMillis, silenceMillis,
+                probeMillis, lookup, security, elsewhere, value);
     }
 }

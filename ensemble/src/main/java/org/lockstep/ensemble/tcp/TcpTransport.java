@@ -46,6 +46,8 @@ public final class TcpTransport implements Transport {
     private final RateLimitedLog rareLog = new RateLimitedLog(LOG);
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private Peer[] peerList;
+    private List<PeerAddress> dialable;
+    private final CopyGuard copies = new CopyGuard(this);
     private final Map<Integer, AddressHint> unusedHints = new LinkedHashMap<>();
     private final Arrivals arrivals = new Arrivals();
     private UUID ensembleId;
@@ -66,7 +68,8 @@ public final class TcpTransport implements Transport {
         this.listener = listener;
         this.frames = new Frames(PooledByteBufAllocator.DEFAULT, options.frameBytesMax(),
                 options.security() != null && options.security().joinsFrames());
-        for (PeerAddress peer : options.peers()) {
+        dialable = options.filter().dialable(options.peers());
+        for (PeerAddress peer : dialable) {
             peers.put(peer.serverId(), new Peer(this, peer));
         }
         peerList = peers.values().toArray(Peer[]::new);
@@ -200,10 +203,16 @@ public final class TcpTransport implements Transport {
 
     @Override
     public void setPeers(List<PeerAddress> others) {
-        if (closed || others.equals(options.peers())) {
+        options = options.withPeers(others);
+        updateDialable();
+    }
+
+    private void updateDialable() {
+        List<PeerAddress> others = options.filter().dialable(options.peers());
+        if (closed || others.equals(dialable)) {
             return;
         }
-        options = options.withPeers(others);
+        dialable = others;
         Map<Integer, Peer> gone = new TreeMap<>(peers);
         for (PeerAddress other : others) {
             Peer known = gone.remove(other.serverId());
@@ -399,6 +408,8 @@ public final class TcpTransport implements Transport {
             acceptCallback(channel, reader, hello);
         } else if (hello.kind() == Hello.Kind.LIFELINE) {
             peers.get(id).acceptLifeline(channel, reader, hello);
+        } else if (copies.objectionTo(hello.member()) != null) {
+            refuse(channel, Refusal.DUPLICATE_ID, copies.objectionTo(hello.member()));
         } else if (peers.containsKey(id)) {
             peers.get(id).onArrival(channel, reader, hello);
         } else {
@@ -514,6 +525,9 @@ public final class TcpTransport implements Transport {
             }
             peer.keepLifeline();
         }
+        if (!dialable.equals(options.peers())) {
+            updateDialable();
+        }
     }
 
     /** Runs {@code task} on the event loop, later; not at all once the loop has ended. */
@@ -574,6 +588,10 @@ public final class TcpTransport implements Transport {
 
     TransportListener listener() {
         return listener;
+    }
+
+    CopyGuard copies() {
+        return copies;
     }
 
     Frames frames() {

@@ -133,7 +133,8 @@ final class PeerPort implements PeerNetwork, AutoCloseable {
                 .withListenOnAllIps(configured.listenOnAllIps())
                 .withBounds(frameBytes, 2L * frameBytes)
                 .withSecurity(security)
-                .withElsewhere(configured.peers());
+                .withElsewhere(configured.peers())
+                .withFilter(use.filter());
     }
 
     /**

@@ -9,6 +9,7 @@ import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Roster;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.node.host.MembershipFiles;
+import org.lockstep.node.membership.TrustedAddresses;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.MembersFile.Members;
 import org.slf4j.Logger;
@@ -53,8 +54,9 @@ final class FoundingGuard {
     }
 
     /** Prepares a core that knows no view, before its first tick. */
-    void prepare(EnsembleMember core) {
+    void prepare(EnsembleMember core, TrustedAddresses trusted) {
         if (remembered != null) {
+            trusted.add(remembered.addresses()); // they were recorded under the same zoo.cfg
             core.handle(new Input.Adopt(
                     new Roster(CONTACTS_VERSION, List.of(), remembered.voterIds(), remembered.addresses())));
         }

@@ -66,7 +66,8 @@ final class Opening {
                 platform.replicaOptions(membership.options().slotBytesMax()),
                 platform.metrics(),
                 new StateRepair(repair, disk.stored(), () -> reopen(CarryOver.NONE), host));
-        keeper = new MembershipKeeper(replica, platform.loop()::nanoTime, reporter, disk.formerId());
+        keeper = new MembershipKeeper(
+                replica, platform.loop()::nanoTime, reporter, membership.trusted(), disk.formerId());
     }
 
     private void reopen(CarryOver carried) {
@@ -119,7 +120,8 @@ final class Opening {
     private @Nullable ServerLists reconfig() {
         NodeOptions options = host.options();
         return options.reconfigEnabled() && !membership.ensemble().standalone()
-                ? new ReconfigPlanner(keeper::current, replica, options.standaloneEnabled() ? 2 : 1)
+                ? new ReconfigPlanner(
+                        keeper::current, membership.trusted(), replica, options.standaloneEnabled() ? 2 : 1)
                 : null;
     }
 

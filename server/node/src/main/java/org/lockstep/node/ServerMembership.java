@@ -29,6 +29,7 @@ import org.lockstep.node.host.PeerNetwork;
 import org.lockstep.node.host.Platform;
 import org.lockstep.node.host.Storage;
 import org.lockstep.node.membership.StandaloneGrowth;
+import org.lockstep.node.membership.TrustedAddresses;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.EnsembleServer;
 import org.lockstep.server.config.MembersFile.Members;
@@ -52,6 +53,7 @@ final class ServerMembership {
     private final MembershipFiles files;
     private final Consumer<EnsembleConfig> changed;
     private final OwnerRecord owner;
+    private final TrustedAddresses trusted;
     private EnsembleConfig ensemble;
     private EnsembleOptions options;
     private @Nullable Roster newest;
@@ -82,6 +84,7 @@ final class ServerMembership {
         this.files = files;
         this.changed = changed;
         this.owner = platform.owner();
+        this.trusted = new TrustedAddresses(configured);
         joined = hasJoined(configured, owner);
         use(latest);
     }
@@ -119,6 +122,10 @@ final class ServerMembership {
         return ensemble;
     }
 
+    TrustedAddresses trusted() {
+        return trusted;
+    }
+
     EnsembleOptions options() {
         return options;
     }
@@ -148,6 +155,7 @@ final class ServerMembership {
             use(configured.with(configured.servers(), configured.version()));
             changed.accept(ensemble);
         }
+        trusted.consider(known);
         if (membership.version() > 0) {
             adopt(membership);
         }
@@ -156,8 +164,10 @@ final class ServerMembership {
 
     /** Takes a new list from the state, and returns it in the form that the core needs. */
     Roster adopt(Membership membership) {
-        EnsembleConfig next = configured.with(ServerList.readOrdered(membership.text()), membership.version());
-        Roster roster = next.roster(membership.version());
+        trusted.consider(membership);
+        List<EnsembleServer> stored = ServerList.readOrdered(membership.text());
+        Roster roster = configured.with(stored, membership.version()).roster(membership.version());
+        EnsembleConfig next = configured.with(withOwnAddress(stored), membership.version());
         newest = roster;
         versionInForce = membership.isPending() ? versionInForce : membership.version();
         if (!next.self()
@@ -172,6 +182,16 @@ final class ServerMembership {
             }
         }
         return roster;
+    }
+
+    /** A copy on the original's machine must not take the original's port. */
+    private List<EnsembleServer> withOwnAddress(List<EnsembleServer> stored) {
+        if (trusted.containsAll(stored)) {
+            return stored;
+        }
+        return stored.stream()
+                .map(line -> line.id() == configured.myId() ? ServerList.withRoleOf(configured.self(), line) : line)
+                .toList();
     }
 
     private void warnOfClientPort(int listed) {
@@ -271,6 +291,7 @@ final class ServerMembership {
     boolean viewDecided(ViewRecord view, MemberId self) {
         boolean wasEmpty = guard != null;
         guard = null;
+        trusted.consider(view);
         List<Integer> voterIds = view.voters().stream().map(Voter::serverId).toList();
         files.remember(voterIds.equals(List.of(configured.myId())) ? null : membersOf(view, voterIds));
         boolean onlyVoter = voterIds.size() == 1 && view.listsDisk(self.serverId(), self.diskId());
@@ -295,7 +316,9 @@ final class ServerMembership {
 
     private Members membersOf(ViewRecord view, List<Integer> voterIds) {
         List<PeerAddress> known = new ArrayList<>(
-                view.roster() == null ? List.of() : view.roster().addresses());
+                view.roster() == null
+                        ? List.of()
+                        : trusted.dialable(view.roster().addresses()));
         known.addAll(configured.roster(0).addresses());
         List<PeerAddress> addresses = voterIds.stream()
                 .flatMap(id -> known.stream()
@@ -323,12 +346,14 @@ final class ServerMembership {
             return null;
         }
         boolean optional = ensemble.standalone() && guard != null && !guard.remembersOthers();
-        PeerNetwork.Use use = new PeerNetwork.Use(ensemble, options.slotBytesMax(), optional);
+        PeerNetwork.Use use = new PeerNetwork.Use(ensemble, options.slotBytesMax(), optional, trusted);
         return network.connect(use, self, ensembleId, listener);
     }
 
     /** The core of a new incarnation, which knows every server that this one does. */
     EnsembleMember newCore(MemberId self, Recovered found) {
+        trusted.consider(found.decided());
+        trusted.consider(found.acceptor() == null ? null : found.acceptor().accepted());
         Set<Integer> observerIds = new TreeSet<>(options.observerIds());
         observerIds.remove(ensemble.myId());
         if (follows && !options.voterIds().contains(ensemble.myId())) {
@@ -345,7 +370,7 @@ final class ServerMembership {
         guard = null;
         if (found.decided() == null && found.applied().equals(Position.START) && configured.bootstrapWaitMillis() > 0) {
             guard = new FoundingGuard(configured, files, joined);
-            guard.prepare(core);
+            guard.prepare(core, trusted);
         }
         return core;
     }

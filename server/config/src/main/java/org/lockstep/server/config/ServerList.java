@@ -148,6 +148,10 @@ public final class ServerList {
         return combined(line, false, line);
     }
 
+    public static EnsembleServer withRoleOf(EnsembleServer line, EnsembleServer other) {
+        return combined(line, other.observer(), line);
+    }
+
     /** {@code line} with the client addresses of {@code other}. */
     public static EnsembleServer withClientPorts(EnsembleServer line, EnsembleServer other) {
         return combined(line, line.observer(), other);

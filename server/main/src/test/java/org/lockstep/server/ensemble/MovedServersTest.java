@@ -114,7 +114,9 @@ class MovedServersTest {
     }
 
     private void awaitShown(int id, String line) throws Exception {
-        ensemble.await("server " + id + " shows " + line, () -> ensemble.word(id, "conf").contains(line));
+        ensemble.await(
+                "server " + id + " shows " + line,
+                () -> ensemble.word(id, "conf").contains(line));
     }
 
     private static String newAddress() {

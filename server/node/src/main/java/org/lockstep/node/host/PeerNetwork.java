@@ -4,6 +4,7 @@ import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.PeerFilter;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.server.config.EnsembleConfig;
@@ -17,7 +18,7 @@ public interface PeerNetwork {
      *
      * @param optional whether the server starts even if it cannot listen
      */
-    record Use(EnsembleConfig servers, int slotBytesMax, boolean optional) {}
+    record Use(EnsembleConfig servers, int slotBytesMax, boolean optional, PeerFilter filter) {}
 
     /**
      * Returns the connections of a new incarnation, and ends those of the previous one. The first call opens the port,

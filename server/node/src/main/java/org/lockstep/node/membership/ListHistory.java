@@ -48,6 +48,16 @@ record ListHistory(@Nullable ConfiguredList initial, List<Entry> entries) {
         return entry == null ? NEVER : entry.since();
     }
 
+    /** Whether this voter already had this list before the membership {@code version} was published. */
+    boolean predates(int serverId, ConfiguredList list, long version) {
+        Entry entry = find(serverId, list);
+        if (entry == null || entry.since() >= version || list.servers().isEmpty()) {
+            return false;
+        }
+        // A single line with a wildcard would match the same line on any host.
+        return list.servers().size() == 1 ? list.equals(entry.list()) : list.matches(entry.list());
+    }
+
     private @Nullable Entry find(int serverId, ConfiguredList list) {
         return entries.stream()
                 .filter(entry -> entry.isPlaceOf(serverId, list))
@@ -60,8 +70,11 @@ record ListHistory(@Nullable ConfiguredList initial, List<Entry> entries) {
      *
      * @param lists by server id, of the servers that are reachable
      * @param published the membership in force, and its version
+     * @param moved whether the servers run elsewhere than {@code published} says. A list of other hosts is then an
+     *     edit, whatever kind of file it is in
      */
-    ListHistory updated(Collection<Integer> voterIds, Map<Integer, ConfiguredList> lists, ConfiguredList published) {
+    ListHistory updated(
+            Collection<Integer> voterIds, Map<Integer, ConfiguredList> lists, ConfiguredList published, boolean moved) {
         List<Entry> next = new ArrayList<>(entries);
         next.removeIf(entry -> !voterIds.contains(entry.serverId()));
         lists.forEach((id, list) -> {
@@ -71,7 +84,8 @@ record ListHistory(@Nullable ConfiguredList initial, List<Entry> entries) {
                     && known.list().matches(list);
             if (voterIds.contains(id) && !unchanged) {
                 next.remove(known);
-                next.add(new Entry(id, list, dated(known, list, published)));
+                boolean isMove = moved && !TrustedAddresses.overlap(list, published);
+                next.add(new Entry(id, list, isMove ? published.fileVersion() : dated(known, list, published)));
             }
         });
         next.sort(Comparator.comparingInt(Entry::serverId)

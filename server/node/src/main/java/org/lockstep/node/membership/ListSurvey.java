@@ -41,6 +41,7 @@ final class ListSurvey {
      * @param lists by server id, of the servers that are reachable
      * @param published the membership and its version; null until a change has been ordered
      * @param reconfigVersion of the last reconfig; 0 for none
+     * @param moved see {@link ListHistory#updated}
      */
     ListSurvey(
             List<Integer> voterIds,
@@ -48,7 +49,8 @@ final class ListSurvey {
             Map<Integer, ConfiguredList> lists,
             @Nullable ConfiguredList published,
             long reconfigVersion,
-            ListHistory recorded) {
+            ListHistory recorded,
+            boolean moved) {
         this.voterIds = voterIds;
         this.countedIds = countedIds;
         this.lists = lists;
@@ -57,7 +59,7 @@ final class ListSurvey {
         this.published = published == null && initial != null
                 ? new ConfiguredList(initial.servers(), 0)
                 : Optional.ofNullable(published).orElse(new ConfiguredList(List.of(), 0));
-        history = recorded.withInitial(initial).updated(voterIds, lists, this.published);
+        history = recorded.withInitial(initial).updated(voterIds, lists, this.published, moved);
     }
 
     /** The history that includes this survey. */

@@ -48,11 +48,15 @@ public final class MembershipKeeper {
     private final EnsembleConfig configured;
     private final ConfiguredList own;
     private final AnnouncedLists announced;
+    private final TrustedAddresses trusted;
     private final int formerId;
     private @Nullable Membership seen;
     private @Nullable Membership watched;
     private ListHistory history = ListHistory.EMPTY;
     private ConfiguredList current;
+    /** Whether {@link #current} has untrusted addresses, because this server has moved or is a copy. */
+    private boolean moved;
+
     private @Nullable EnsembleView view;
     private boolean requestInFlight;
     private long pendingVersion;
@@ -60,7 +64,13 @@ public final class MembershipKeeper {
     private String pendingList = "";
 
     /** @param formerId see {@link StandaloneGrowth#formerId} */
-    public MembershipKeeper(Replica replica, LongSupplier nanoTime, MembershipReporter reporter, int formerId) {
+    public MembershipKeeper(
+            Replica replica,
+            LongSupplier nanoTime,
+            MembershipReporter reporter,
+            TrustedAddresses trusted,
+            int formerId) {
+        this.trusted = trusted;
         this.replica = replica;
         this.nanoTime = nanoTime;
         this.reporter = reporter;
@@ -81,7 +91,9 @@ public final class MembershipKeeper {
     /** {@code ensemble} with the published membership instead of one that may yet be rolled back. */
     public EnsembleConfig shownIn(EnsembleConfig ensemble) {
         refresh();
-        return ensemble.standalone() ? ensemble : ensemble.with(current.servers(), current.fileVersion());
+        return ensemble.standalone()
+                ? ensemble
+                : ensemble.with(trusted.localized(current.servers()), current.fileVersion());
     }
 
     /** Sentences on a voter's list that is not in force, and what it needs; empty if there is none. */
@@ -126,8 +138,14 @@ public final class MembershipKeeper {
     }
 
     private void step() {
-        Membership now = refresh();
         ViewRecord decided = replica.status().decided();
+        refresh();
+        if (moved && decided != null) {
+            announced
+                    .collect(decided.countedVoterIds())
+                    .forEach((id, list) -> trusted.considerVoter(id, list, current));
+        }
+        Membership now = refresh();
         if (view == null
                 || decided == null
                 || requestInFlight
@@ -153,10 +171,11 @@ public final class MembershipKeeper {
      */
     private Membership refresh() {
         Membership now = replica.state().membership();
-        if (now == seen) {
+        if (now == seen && !(moved && trusted.containsAll(current.servers()))) {
             return now;
         }
         seen = now;
+        trusted.consider(now);
         history = ListHistory.decode(now.configuredLists());
         ConfiguredList initial = history.initial() == null ? own : history.initial();
         long initialVersion =
@@ -168,8 +187,14 @@ public final class MembershipKeeper {
             ConfiguredList list = own.matches(initial) ? own.completedFrom(List.of(initial)) : initial;
             current = new ConfiguredList(list.servers(), initialVersion);
         }
-        if (!configured.standalone() || current.servers().size() > 1) {
-            replica.state().showMembership(current.text().getBytes(StandardCharsets.UTF_8), current.fileVersion());
+        moved = !trusted.containsAll(current.servers());
+        if (moved) {
+            reporter.moved(current);
+        }
+        if (moved || !configured.standalone() || current.servers().size() > 1) {
+            // Clients such as Curator connect to the servers that they read there.
+            String shown = new ConfiguredList(trusted.localized(current.servers()), current.fileVersion()).text();
+            replica.state().showMembership(shown.getBytes(StandardCharsets.UTF_8), current.fileVersion(), moved);
         }
         return now;
     }
@@ -215,15 +240,15 @@ public final class MembershipKeeper {
         Map<Integer, ConfiguredList> lists = announced.collect(voterIds);
         ConfiguredList published =
                 now.version() == 0 ? null : new ConfiguredList(current.servers(), now.publishedVersion());
-        ListSurvey survey =
-                new ListSurvey(voterIds, decided.countedVoterIds(), lists, published, now.reconfigVersion(), history);
+        ListSurvey survey = new ListSurvey(
+                voterIds, decided.countedVoterIds(), lists, published, now.reconfigVersion(), history, moved);
         boolean replicating = isReplicating(replica);
         pendingList = survey.pending()
                 .filter(list -> published == null || !list.matches(published))
                 .map(list -> describe(survey.judge(list), voterIds))
                 .orElse("");
         if (now.publishedVersion() > 0) {
-            reporter.inForce(current, replicating && survey.isEdited(configured.myId()));
+            reporter.inForce(current, moved || replicating && survey.isEdited(configured.myId()));
         }
         if (replicating && rank == 0 && !survey.history().equals(history)) {
             // The initial list is chosen once, so it waits for every member's.

@@ -20,6 +20,7 @@ public final class MembershipReporter {
     private final MembershipFiles files;
     private long loggedVersion;
     private long writtenVersion;
+    private boolean loggedMove;
     private String loggedObstacle = "";
 
     public MembershipReporter(NodeOptions options, MembershipFiles files) {
@@ -58,6 +59,17 @@ public final class MembershipReporter {
         if (listed && !keepFile && version != writtenVersion) {
             writtenVersion = version;
             files.writeServerList(membership.servers(), version);
+        }
+    }
+
+    /** This server does not use the addresses in {@code membership}. */
+    void moved(ConfiguredList membership) {
+        if (!loggedMove) {
+            loggedMove = true;
+            LOG.info(
+                    "The stored membership {} has no peer in common with this server's configuration, as after a move"
+                            + " or on a copied disk. Using only the configured addresses",
+                    membership.describe());
         }
     }
 

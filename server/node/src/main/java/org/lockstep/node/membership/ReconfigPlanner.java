@@ -26,6 +26,7 @@ public final class ReconfigPlanner implements ServerLists {
     private static final long ANY_VERSION = -1;
 
     private final Supplier<EnsembleConfig> ensemble;
+    private final TrustedAddresses trusted;
     private final Replica replica;
     private final int votersMin;
 
@@ -33,7 +34,8 @@ public final class ReconfigPlanner implements ServerLists {
      * @param ensemble the servers and the version that clients are shown
      * @param votersMin how many voters must remain
      */
-    public ReconfigPlanner(Supplier<EnsembleConfig> ensemble, Replica replica, int votersMin) {
+    public ReconfigPlanner(Supplier<EnsembleConfig> ensemble, TrustedAddresses trusted, Replica replica, int votersMin) {
+        this.trusted = trusted;
         this.ensemble = ensemble;
         this.replica = replica;
         this.votersMin = votersMin;
@@ -56,7 +58,7 @@ public final class ReconfigPlanner implements ServerLists {
             if (version != ANY_VERSION && version != shown.version() && version != now.publishedVersion()) {
                 err = ErrorCode.BAD_VERSION;
             } else {
-                List<EnsembleServer> changed = ServerList.change(servers, joining, leaving, all, votersMin);
+                List<EnsembleServer> changed = ServerList.change(trusted.localized(servers), joining, leaving, all, votersMin);
                 if (replica.configuration().inForce().featureLevel() == SharedSettings.LEVEL_MIN) {
                     ServerList.requireFeatureLevelOne(servers, changed);
                 }

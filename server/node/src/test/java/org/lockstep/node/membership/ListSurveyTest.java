@@ -35,7 +35,7 @@ class ListSurveyTest {
     }
 
     private ListSurvey survey() {
-        ListSurvey survey = new ListSurvey(voterIds, voterIds, files, published, reconfigVersion, history);
+        ListSurvey survey = new ListSurvey(voterIds, voterIds, files, published, reconfigVersion, history, false);
         history = ListHistory.decode(survey.history().encode());
         return survey;
     }

@@ -150,9 +150,10 @@ public final class StateMachine {
      *
      * @param text the server lines and the version; kept, so not to be changed afterwards
      * @param version shown as the zxid of the node's last change
+     * @param hidesStored whether it is shown even if the node has data
      */
-    public void showMembership(byte[] text, long version) {
-        reads.showMembership(text, version);
+    public void showMembership(byte[] text, long version, boolean hidesStored) {
+        reads.showMembership(text, version, hidesStored);
     }
 
     /** Bounds the heap that the watches of this server's connections take; what is above is refused with BADARGUMENTS. */

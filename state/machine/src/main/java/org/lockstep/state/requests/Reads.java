@@ -51,6 +51,7 @@ public final class Reads {
     private final ReadRequest request;
     private byte[] membership;
     private long membershipVersion;
+    private boolean hidesStoredMembership;
 
     public Reads(NodeStore store, AccessControl access, Watches watches, PathDecoder paths, KeeperExtensions keeper) {
         this.store = store;
@@ -64,7 +65,8 @@ public final class Reads {
     }
 
     /** As {@code StateMachine.showMembership}. */
-    public void showMembership(byte[] text, long version) {
+    public void showMembership(byte[] text, long version, boolean hidesStored) {
+        hidesStoredMembership = hidesStored;
         membership = text;
         membershipVersion = version;
     }
@@ -72,7 +74,7 @@ public final class Reads {
     /** What a client is shown of a node: itself, but for {@code /zookeeper/config} as long as no request gave it data. */
     Node shown(Entry entry) {
         Node node = entry.node();
-        if (membership == null || node.dataLength() > 0 || !entry.path.equals(Opening.CONFIG_PATH)) {
+        if (membership == null || node.dataLength() > 0 && !hidesStoredMembership || !entry.path.equals(Opening.CONFIG_PATH)) {
             return node;
         }
         return node.withData(membership, -1, membershipVersion, 0);

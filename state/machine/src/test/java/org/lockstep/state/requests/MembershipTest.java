@@ -21,7 +21,7 @@ class MembershipTest {
 
     private static Rig rigShowing(String text) {
         Rig rig = new Rig(new StateOptions(true, false, false, 1 << 20));
-        rig.machine.showMembership(text.getBytes(StandardCharsets.UTF_8), 0x1000);
+        rig.machine.showMembership(text.getBytes(StandardCharsets.UTF_8), 0x1000, false);
         return rig;
     }
 
