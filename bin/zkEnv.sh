@@ -248,7 +248,19 @@ command_line() {
 find_user_of() {
     [[ -r $1/lockstep.lock ]] && read -r PID <"$1/lockstep.lock" && [[ $PID =~ ^[0-9]+$ ]] || return 1
     # After a reboot that number may be somebody else's.
-    [[ $(command_line "$PID") == *lockstep* ]]
+    [[ $(command_line "$PID") == *lockstep* ]] && ! is_copy_from "$PID" "$1"
+}
+
+# is_copy_from PID DIR: whether the lock file in DIR names that process only because it was copied from its data directory.
+is_copy_from() {
+    local holder descriptor code=1
+    [[ -r $2/lockstep.lock ]] && read -r holder <"$2/lockstep.lock" && [[ $holder == "$1" ]] || return 1
+    # shellcheck disable=SC2012
+    for descriptor in $(QUOTING_STYLE=literal ls -l "/proc/$1/fd" 2>/dev/null | sed -n 's,.* \([0-9][0-9]*\) -> .*/lockstep\.lock$,\1,p'); do
+        [[ -e /proc/$1/fd/$descriptor && ! /proc/$1/fd/$descriptor -ef $2/lockstep.lock ]] || return 1
+        code=0
+    done
+    return $code
 }
 
 # Builds the server if it is missing, and sets JAVA and OPENS. The command line is built with it: building that later would

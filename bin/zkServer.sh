@@ -124,6 +124,7 @@ adopt_successor() {
 is_running() {
     local file=${1:-$PID_FILE} line
     [[ -f $file ]] && PID=$(<"$file") && [[ $PID =~ ^[0-9]+$ ]] || return 1
+    ! is_copy_from "$PID" "${file%/*}" || return 1
     if line=$(command_line "$PID"); then [[ $line == *-Dlockstep.home=* ]]; else kill -0 "$PID" 2>/dev/null; fi
 }
 
@@ -340,7 +341,13 @@ stop() {
     fi
     if ! is_running; then
         rm -f "$PID_FILE"
-        if has_ended; then echo STOPPED; else echo "STOPPED (process $PID is not a Lockstep server, and was left running)"; fi
+        if has_ended; then
+            echo STOPPED
+        elif is_copy_from "$PID" "${PID_FILE%/*}"; then
+            echo "STOPPED (process $PID serves the original of this data directory, and was left running)"
+        else
+            echo "STOPPED (process $PID is not a Lockstep server, and was left running)"
+        fi
         return 0
     fi
     kill "$PID" || die 1 "Error: cannot stop process $PID; run this as the user who started it."

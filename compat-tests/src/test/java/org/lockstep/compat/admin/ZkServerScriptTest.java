@@ -246,6 +246,22 @@ class ZkServerScriptTest {
     }
 
     @Test
+    void commandsForACopiedDirectoryLeaveTheOriginalRunning() throws Exception {
+        assertEquals(0, script("start").code());
+        assertEquals(0, awaitStatus().code());
+        Path copy = Files.createDirectory(directory.resolve("copy"));
+        for (String name : List.of("zookeeper_server.pid", "lockstep.lock")) {
+            Files.copy(pidFile.resolveSibling(name), copy.resolve(name));
+        }
+        String copyConfig = Files.write(directory.resolve("copy.cfg"), List.of("dataDir=" + copy, "clientPort=" + FreePorts.next())).toString();
+
+        assertEquals(1, runner.run("reload", copyConfig).code());
+        Run stop = runner.run("stop", copyConfig);
+        assertTrue(stop.out().contains("serves the original"), stop.toString());
+        assertEquals(0, script("status").code());
+    }
+
+    @Test
     void aPidFileThatNamesAnotherProgramIsNotBelieved() throws Exception {
         Files.createDirectories(pidFile.getParent());
         Process other = new ProcessBuilder("sleep", "600").start();
