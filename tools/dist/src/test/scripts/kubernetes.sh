@@ -100,10 +100,15 @@ break_first_pod() {
     await_writes
 }
 
-repair_first_pod() {
+# volume_of ORDINAL [KUBECTL_FLAG...]: prints the directory of that pod's volume.
+volume_of() {
     local volume
-    volume=$(kubectl get pvc "data-$name-0" --output 'jsonpath={.spec.volumeName}')
-    echo 1 >"$STATE/volumes/${volume#volume-}/data/myid"
+    volume=$(kubectl get pvc "data-$name-$1" --output 'jsonpath={.spec.volumeName}' "${@:2}")
+    echo "$STATE/volumes/${volume#volume-}"
+}
+
+repair_first_pod() {
+    echo 1 >"$(volume_of 0)/data/myid"
     kubectl delete pod "$name-0"
 }
 
@@ -218,6 +223,55 @@ scenario_scaling() {
         assert_no_restarts
     done
     if logged "$name-*" 'Server [45] is restarting'; then fail "a removed server has taken a turn"; fi
+    uninstall helm uninstall zk
+}
+
+# clone_volume ORDINAL NAMESPACE: creates the same claim there. SIGSTOP stands in for an atomic snapshot.
+clone_volume() {
+    local container pid
+    kubectl create --namespace "$2" --filename - <<EOF
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data-$name-$1}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+EOF
+    kubectl wait --namespace "$2" --for 'jsonpath={.status.phase}=Bound' --timeout 2m "pvc/data-$name-$1"
+    container=$(pod_field "$1" '.status.containerStatuses[0].containerID')
+    pid=$(pgrep --full lockstep.home= | while read -r pid; do
+        ! grep -qs "${container#*//}" "/proc/$pid/cgroup" || echo "$pid"
+    done)
+    [[ -n $container && -n $pid ]] || fail "pod $1 runs no server"
+    kill -STOP "$pid"
+    cp -aT "$(volume_of "$1")" "$(volume_of "$1" --namespace "$2")"
+    kill -CONT "$pid"
+}
+
+# An ensemble that has grown has the names of its pods in its data.
+scenario_clone() {
+    local ordinal
+    install_chart 1 "$CHART" --set resources.requests.cpu=100m
+    upgrade --set replicas=3
+    settle 3
+    await "there are 3 voters" has_voters 3
+    zk_cli create /old 2>&1 | grep Created
+
+    say clone the volumes into another namespace
+    kubectl create namespace staging
+    for ordinal in 0 1 2; do clone_volume $ordinal staging; done
+    helm install zk "$CHART" --namespace staging --set resources.requests.cpu=100m >/dev/null
+    kubectl rollout status --namespace staging --timeout 5m "statefulset/$name"
+    kubectl delete pod "$name-2"
+    settle 3
+
+    say each ensemble has only its own writes
+    namespace=staging zk_cli delete /old
+    namespace=staging zk_cli create /staging 2>&1 | grep Created
+    zk_cli create /production 2>&1 | grep Created
+    zk_cli ls / 2>/dev/null | grep '^\[.*old, production' | grep -v staging
+    namespace=staging zk_cli ls / 2>/dev/null | grep '^\[.*staging' | grep -vE 'old|production'
+    (($(namespace=staging zk_cli config 2>/dev/null | grep -c '^server.*\.staging\.svc') == 3))
+    if logged "$name-*" 'claims to be server'; then fail "the clone has contacted the original"; fi
+    helm uninstall zk --namespace staging
     uninstall helm uninstall zk
 }
 
