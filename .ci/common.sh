@@ -95,6 +95,7 @@ require_platforms() {
     require_packages mmdebstrap systemd-container podman containerd runc iptables iproute2 busybox-static openssl curl netcat-openbsd procps git
     require_conda_packages kubernetes kubernetes-{server,node,client}=1.34.3 kubernetes-helm=4.2.0 coredns=1.8.4 cni-plugins=1.3.0 etcd=3.4.16
     tools/dist/src/test/scripts/debian-tree.sh >/dev/null || fail "mmdebstrap could not create a Debian system"
+    tools/dist/src/test/scripts/zookeeperd-packages.sh >/dev/null || fail "apt-get could not download Debian's zookeeperd"
     mkdir -p target/tools/bin
     ln -sf ../kubernetes/bin/helm target/tools/bin/
     export KUBERNETES_TOOLS=$PWD/target/tools/kubernetes PATH=$PWD/target/tools/bin:$PATH

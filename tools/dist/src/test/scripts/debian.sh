@@ -132,22 +132,14 @@ purge
 say upgrade from the last release
 dpkg --install /given/last-release.deb
 configure
-drop_in '[Service]' SystemCallFilter=mincore
 systemctl enable --now lockstep
 [[ $(run_java Load write $ADDRESS /before $ZNODES) == "$ZNODES" ]]
-acknowledged=0
-if lockstep --version | grep 'commit 982d3cb0'; then
-    # Without that line, this release crashes at every start, until systemd gives up.
-    drop_in '[Unit]' StartLimitIntervalSec=1h StartLimitBurst=3
-    systemctl restart lockstep || :
-    acknowledged=$(run_java Load write $ADDRESS /crashing $ZNODES) || acknowledged=0
-    has_failed() { systemctl --quiet is-failed lockstep || { run_java Load write $ADDRESS /again$SECONDS 100 && false; }; }
-    await "the service has failed" has_failed
-fi
-drop_in
+# An upgrade also starts a service that has failed.
+echo tickTime=never >>/etc/lockstep/zoo.cfg
+if systemctl restart lockstep; then fail "the server has started"; fi
+sed -i '$d' /etc/lockstep/zoo.cfg
 dpkg --install --force-confold /given/lockstep_*.deb
 [[ $(property ActiveState) == active ]]
 run_java Load verify $ADDRESS /before $ZNODES
-run_java Load verify $ADDRESS /crashing "$acknowledged"
 purge
 say nothing is left

@@ -42,7 +42,8 @@ public final class DataDirectoryException extends RuntimeException {
             return new DataDirectoryException(Kind.DISK_FULL, doing + ": " + LmdbEnv.fullDisk(directory), e);
         }
         return new DataDirectoryException(Kind.UNUSABLE, doing + ": " + reason(e)
-                + "; give this server's user write access there, or set " + key + " to another directory", e);
+                + (reason(e).startsWith("Read-only") ? "; mount it writable (under systemd, add it to ReadWritePaths=)"
+                        : "; give this server's user write access there") + ", or set " + key + " to another directory", e);
     }
 
     private static String reason(IOException e) {

@@ -28,6 +28,18 @@ class PackagesTest {
         assertTrue(said.contains("== nothing is left"), said);
     }
 
+    @Test
+    @Tag("slow")
+    void theManualsRecipeReplacesDebiansZooKeeper(@TempDir Path directory) throws Exception {
+        List<String> recipe = ManualPage.read("docs/migration.md").commands().stream()
+                .filter(line -> line.section().equals("## Replace Debian's package")).map(ManualPage.Line::text).toList();
+        List<String> download = Commands.succeed(List.of(Build.DIST.resolve("src/test/scripts/zookeeperd-packages.sh").toString()))
+                .lines().toList();
+        String output = Commands.underSystemd("zookeeperd.sh", Build.DEB, Path.of(download.get(download.size() - 1)),
+                Files.write(directory.resolve("recipe"), recipe));
+        assertTrue(output.contains("== the data has survived"), output);
+    }
+
     private static Path packageOfLastRelease() throws Exception {
         String release = Commands.succeed(List.of(Build.ROOT.resolve(".ci/build-releases").toString(), "--last")).strip();
         try (Stream<Path> files = Files.list(Path.of(release.split(" ", 2)[1], "tools/dist/target"))) {

@@ -2,6 +2,7 @@ package org.lockstep.server.doctor;
 
 import java.io.PrintStream;
 import org.lockstep.rdma.verbs.RdmaDevices;
+import org.lockstep.server.DirectoryHazards;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.tls.TlsCheck;
@@ -26,6 +27,7 @@ public final class Doctor {
             }
             HostCheck.run(config, report);
             DiskCheck.run(config, report);
+            DirectoryHazards.of(config).forEach(line -> report.warn("installation", line));
             TakeoverCheck.run(config, report);
             MembershipCheck.run(config, report);
             PortCheck.run(config, report);
