@@ -64,17 +64,19 @@ public final class Main {
             ServerConfig config = ServerConfig.ofArguments(arguments);
             config.notices().forEach(LOG::info);
             config.warnings().forEach(LOG::warn);
+            DirectoryHazards.of(config).forEach(LOG::warn);
             FilterProbe.run();
             NativeLibraries.loadFromDataDirectory(config).ifPresent(LOG::info);
             FatalHandler halt = haltOnFailure();
             Thread.setDefaultUncaughtExceptionHandler((thread, e) -> halt.onFatal(thread.getName(), e));
             KeepClientsStart takeover = STATUS == null ? null : KeepClientsStart.takeOver(config, STATUS);
+            ShutdownHook hook = new ShutdownHook(config.dataDir(), LOGGING);
+            hook.install();
             Surfaces surfaces = new Surfaces();
             CompletableFuture<OptionalInt> shown = surfaces.openLater(config, arguments,
                     takeover == null ? () -> { } : takeover::awaitAdminPorts);
             LockstepServer server = takeover == null ? LockstepServer.start(config, halt) : takeover.start(halt);
             Predecessor predecessor = new Predecessor(config.dataDir(), handingOver(server));
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server, predecessor, stopped), "lockstep-shutdown"));
             if (takeover == null) {
                 predecessor.listen();
             } else {
@@ -90,6 +92,7 @@ public final class Main {
             shown.thenAccept(port -> port.ifPresent(open -> Banner.printAdminPort(config.admin(), open)));
             ServiceManager.ready((config.ensemble().standalone() ? "serves" : "listens for") + " ZooKeeper clients on "
                     + server.clientAddress());
+            hook.started(() -> stop(server, predecessor, stopped));
             stopped.await();
             return ExitCode.OK;
         } catch (ConfigException e) {
@@ -200,8 +203,6 @@ public final class Main {
         }
         ServiceManager.stopping();
         server.close();
-        LOG.info("Stopped");
-        LOGGING.awaitWritten();
         stopped.countDown();
     }
 }
