@@ -4,7 +4,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.lockstep.ensemble.tcp.LoopbackListener;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.EnsembleServer;
@@ -13,16 +17,20 @@ import org.lockstep.server.config.ServerConfig;
 /** Whether the other servers of an ensemble can be reached from here, and can reach this one. */
 final class PeerCheck {
     private static final int CONNECT_MILLIS_MAX = 1000;
+    private static final int NEARBY_MILLIS = 5;
+    private static final int ROUND_TRIP_SAMPLES = 3;
 
     private PeerCheck() {}
 
     static void run(ServerConfig config, Report report) {
         loopbackListener(config.ensemble()).ifPresent(own -> report.warn("other servers", own.warning()));
+        Map<Integer, Long> roundTripMillis = new TreeMap<>();
         for (EnsembleServer server : config.ensemble().servers()) {
             if (server.id() != config.ensemble().myId()) {
-                look(server, report);
+                look(server, report).ifPresent(millis -> roundTripMillis.put(server.id(), millis));
             }
         }
+        DistanceCheck.run(config.ensemble().myId(), config.ensemble().voterIds(), roundTripMillis, report);
     }
 
     static Optional<LoopbackListener> loopbackListener(EnsembleConfig ensemble) {
@@ -39,18 +47,38 @@ final class PeerCheck {
         return new InetSocketAddress(host, 0).getAddress();
     }
 
-    private static void look(EnsembleServer server, Report report) {
+    /** Returns the round trip in milliseconds, if the server is reachable. */
+    private static OptionalLong look(EnsembleServer server, Report report) {
         InetSocketAddress address = new InetSocketAddress(server.address().host(), server.address().quorumPort());
         String name = "server " + server.id() + " at " + server.address().host() + ":" + server.address().quorumPort();
         if (address.isUnresolved()) {
             report.warn("other servers", name + ": the host name does not resolve on this machine");
-            return;
+            return OptionalLong.empty();
         }
-        try (Socket socket = new Socket()) {
-            socket.connect(address, CONNECT_MILLIS_MAX);
+        try {
+            long millis = roundTripMillis(address);
             report.ok("other servers", name + " is reachable");
+            return OptionalLong.of(millis);
         } catch (IOException e) {
             report.warn("other servers", name + " is not reachable (" + e.getMessage() + "): it is down or blocked by a firewall");
+            return OptionalLong.empty();
         }
+    }
+
+    /** Repeats a slow TCP handshake, so that a pause of this process does not pass for distance. */
+    private static long roundTripMillis(InetSocketAddress address) throws IOException {
+        long shortest = Long.MAX_VALUE;
+        for (int sample = 0; sample < ROUND_TRIP_SAMPLES && shortest > NEARBY_MILLIS; sample++) {
+            try (Socket socket = new Socket()) {
+                long startNanos = System.nanoTime();
+                socket.connect(address, CONNECT_MILLIS_MAX);
+                shortest = Math.min(shortest, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+            } catch (IOException e) {
+                if (sample == 0) {
+                    throw e;
+                }
+            }
+        }
+        return shortest;
     }
 }
