@@ -34,7 +34,10 @@ final class ColumnArguments {
             description = "Seconds of the phases listed below. 0 leaves a phase out, and all=S sets every phase.")
     private @Nullable String phases;
 
-    @Option(names = "--rows", paramLabel = "NAME[,...]", description = "Measure only these rows of illnesses or fleets.")
+    @Option(
+            names = "--rows",
+            paramLabel = "NAME[,...]",
+            description = "Measure only these rows of illnesses or fleets.")
     private @Nullable String rows;
 
     @Option(
@@ -89,7 +92,7 @@ final class ColumnArguments {
             String setting = phase.word() + "=" + Math.round(phase.defaultSeconds());
             lines.add(String.format(Locale.ROOT, "  %-19s %s", setting, phase.description()));
         }
-        lines.add("--only illnesses runs its sides at the same time, and needs root, gcc and iptables. Its rows:");
+        lines.add("--only illnesses needs root, gcc and iptables. --turns selects ZooKeeper's columns. Its rows:");
         lines.addAll(Choice.help(List.of(Illness.values()), Illness::description));
         lines.add("The rows of --only fleets:");
         lines.addAll(Choice.help(List.of(FleetFault.values()), FleetFault::description));

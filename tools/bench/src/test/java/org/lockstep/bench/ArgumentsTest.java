@@ -46,7 +46,8 @@ class ArgumentsTest {
         "--compare --overload-seconds 0", "--compare --only failover-kill", "--compare --only sick-pause --servers 5",
         "--compare --phases nap=1", "--compare --phases kill", "--compare --phases kill=-1", "--compare --lockstep-set tickTime",
         "--compare --sides local --only cloud", "--compare --sides before --only queue", "--compare --json --only locks",
-        "--compare --report . --sides lockstep", "--compare --tree-znodes 1", "--compare --only one-server --servers 3"})
+        "--compare --report . --sides lockstep", "--compare --tree-znodes 1", "--compare --only one-server --servers 3",
+        "--compare --rows low-disk", "--compare --rows low-disk --only fleets", "--compare --rows low-disk --only illnesses --report ."})
     void wrongCommandLineGivesOneLineAndCode2(String line) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();

@@ -119,7 +119,12 @@ public final class BulkSession implements Closeable {
 
     /** Sets the data of these znodes, which fires their watches. */
     public void change(List<String> paths) throws IOException {
-        sendAll(paths, path -> request(1, OpCode.SET_DATA).writeString(path).writeBuffer(new byte[0]).writeInt(-1));
+        sendAll(
+                paths,
+                path -> request(1, OpCode.SET_DATA)
+                        .writeString(path)
+                        .writeBuffer(new byte[0])
+                        .writeInt(-1));
     }
 
     private long sendAll(List<String> paths, Function<String, JuteWriter> request) throws IOException {

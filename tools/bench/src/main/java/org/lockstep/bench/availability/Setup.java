@@ -38,7 +38,10 @@ enum Setup implements Choice {
     }
 
     boolean hasStandby() {
-        return this == STANDBY_DISK_SLOW || this == STANDBY_OVERLOADED || this == STANDBY_DISTANT || this == REGIONS_STANDBY;
+        return this == STANDBY_DISK_SLOW
+                || this == STANDBY_OVERLOADED
+                || this == STANDBY_DISTANT
+                || this == REGIONS_STANDBY;
     }
 
     boolean hasRegions() {

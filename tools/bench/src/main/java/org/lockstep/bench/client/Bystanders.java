@@ -82,7 +82,8 @@ public final class Bystanders implements Closeable {
         long total = sent;
         await(() -> experience.requests() == total, "a request was never answered");
         // A client learns of an expiry only when it reconnects.
-        Sleep.until(Duration.ofMillis(SESSION_MILLIS), POLL_MILLIS, () -> sessions().noneMatch(Session::isConnecting));
+        Sleep.until(
+                Duration.ofMillis(SESSION_MILLIS), POLL_MILLIS, () -> sessions().noneMatch(Session::isConnecting));
         for (Session session : sessions().toList()) {
             session.replaceIfExpired(experience);
         }
@@ -96,12 +97,22 @@ public final class Bystanders implements Closeable {
         session.replaceIfExpired(experience);
         byte[] value = pair % LARGE_EVERY == 0 ? LARGE_VALUE : VALUE;
         if (isRead) {
-            session.client.getData(session.readPath, false, (code, path, context, data, stat) -> experience.addRead(code, dueNanos), null);
+            session.client.getData(
+                    session.readPath,
+                    false,
+                    (code, path, context, data, stat) -> experience.addRead(code, dueNanos),
+                    null);
         } else if (pair / servers.size() % 2 == 0) {
-            session.client.setData(ROOT, value, -1, (code, path, context, stat) -> experience.addWrite(code, dueNanos, stat), null);
+            session.client.setData(
+                    ROOT, value, -1, (code, path, context, stat) -> experience.addWrite(code, dueNanos, stat), null);
         } else {
-            session.client.create(ROOT + "/n", value, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL,
-                    (code, path, context, name, stat) -> experience.addWrite(code, dueNanos, stat), null);
+            session.client.create(
+                    ROOT + "/n",
+                    value,
+                    Ids.OPEN_ACL_UNSAFE,
+                    CreateMode.PERSISTENT_SEQUENTIAL,
+                    (code, path, context, name, stat) -> experience.addWrite(code, dueNanos, stat),
+                    null);
         }
     }
 
@@ -118,7 +129,9 @@ public final class Bystanders implements Closeable {
     /** In parallel, because each client sleeps while it closes. */
     @Override
     public void close() throws IOException {
-        for (Background<?> closing : sessions().map(session -> Background.run("close", session.client::close)).toList()) {
+        for (Background<?> closing : sessions()
+                .map(session -> Background.run("close", session.client::close))
+                .toList()) {
             closing.join();
         }
     }
@@ -147,20 +160,29 @@ public final class Bystanders implements Closeable {
         }
 
         private ZooKeeper open() throws IOException {
-            String address = servers.get(server).getHostString() + ":" + servers.get(server).getPort();
-            ZooKeeper opened = new ZooKeeper(address, SESSION_MILLIS, event -> {}, false, new OrderedHosts(servers, server));
+            String address = servers.get(server).getHostString() + ":"
+                    + servers.get(server).getPort();
+            ZooKeeper opened =
+                    new ZooKeeper(address, SESSION_MILLIS, event -> {}, false, new OrderedHosts(servers, server));
             register(opened);
             return opened;
         }
 
         private void register(ZooKeeper owner) {
-            owner.create(ROOT + "/e", VALUE, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL, (code, path, context, name) -> {
-                if (code == Code.OK.intValue()) {
-                    readPath = name;
-                } else if (code == Code.CONNECTIONLOSS.intValue() && owner.getState().isAlive()) {
-                    register(owner);
-                }
-            }, null);
+            owner.create(
+                    ROOT + "/e",
+                    VALUE,
+                    Ids.OPEN_ACL_UNSAFE,
+                    CreateMode.EPHEMERAL_SEQUENTIAL,
+                    (code, path, context, name) -> {
+                        if (code == Code.OK.intValue()) {
+                            readPath = name;
+                        } else if (code == Code.CONNECTIONLOSS.intValue()
+                                && owner.getState().isAlive()) {
+                            register(owner);
+                        }
+                    },
+                    null);
         }
     }
 }

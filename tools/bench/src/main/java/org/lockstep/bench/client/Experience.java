@@ -68,8 +68,15 @@ public final class Experience {
 
     @Override
     public synchronized String toString() {
-        return String.format(Locale.ROOT,
+        return String.format(
+                Locale.ROOT,
                 "%d requests, errors %s; writes: p50 %.1f, p90 %.1f, p99 %.1f ms; reads: p99 %.1f, longest %.0f ms",
-                requests(), errors, writeMillis(50), writeMillis(90), writeMillis(99), readMillis(99), readMillis(100));
+                requests(),
+                errors,
+                writeMillis(50),
+                writeMillis(90),
+                writeMillis(99),
+                readMillis(99),
+                readMillis(100));
     }
 }

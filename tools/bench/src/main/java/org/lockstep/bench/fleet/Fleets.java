@@ -29,6 +29,7 @@ public final class Fleets {
     private static final int FROZEN_CLIENTS = 900;
     /** The longest that servers grant by default. */
     private static final int FROZEN_SESSION_MILLIS = 40_000;
+
     private static final int FROZEN_BUFFER_BYTES = 4096;
     private static final int EXPIRING_CLIENTS = 100;
     private static final int EXPIRING_SESSION_MILLIS = 10_000;
@@ -45,6 +46,7 @@ public final class Fleets {
     private final Service service;
     /** All but the first server, if that one is killed. */
     private final List<ServerProcess> survivors;
+
     private final Bystanders bystanders;
 
     private Fleets(Contender contender, FleetFault fault, Resources resources) throws IOException {
@@ -52,11 +54,17 @@ public final class Fleets {
         this.fault = fault;
         this.resources = resources;
         int servers = contender.options().servers();
-        cpuLimits = fault == FleetFault.LIMITED_RESTORE ? resources.add(Cgroups.withCpuLimit(servers - 1, LIMIT_CORES)) : null;
-        service = resources.add(contender.startOnSeparateHosts(contender.jvm().withHeap(HEAP_MEGABYTES), server -> {})).withLogName(fault.word());
+        cpuLimits = fault == FleetFault.LIMITED_RESTORE
+                ? resources.add(Cgroups.withCpuLimit(servers - 1, LIMIT_CORES))
+                : null;
+        service = resources
+                .add(contender.startOnSeparateHosts(contender.jvm().withHeap(HEAP_MEGABYTES), server -> {}))
+                .withLogName(fault.word());
         int first = fault.killsServer() ? 1 : 0;
         survivors = service.servers().subList(first, servers);
-        bystanders = resources.add(new Bystanders(service.addresses().subList(first, servers))).connect();
+        bystanders = resources
+                .add(new Bystanders(service.addresses().subList(first, servers)))
+                .connect();
     }
 
     public static void measure(Contender contender) throws IOException {
@@ -77,13 +85,17 @@ public final class Fleets {
             case MASS_EXPIRY -> contender.runner().rounds(round -> expireSessions());
             case WATCH_RESTORE, LIMITED_RESTORE -> restoreWatches();
         }
-        add("servers that stopped serving", "times", survivors.stream().filter(server -> !server.isServing()).count());
+        add(
+                "servers that stopped serving",
+                "times",
+                survivors.stream().filter(server -> !server.isServing()).count());
     }
 
     private void freezeWatchers() throws IOException {
         List<BulkSession> sessions = new ArrayList<>();
         for (int i = 0; i < scaled(FROZEN_CLIENTS); i++) {
-            sessions.add(resources.add(new BulkSession(service.address(i), FROZEN_SESSION_MILLIS, FROZEN_BUFFER_BYTES)));
+            sessions.add(
+                    resources.add(new BulkSession(service.address(i), FROZEN_SESSION_MILLIS, FROZEN_BUFFER_BYTES)));
         }
         for (BulkSession session : sessions) {
             session.watchRecursively(Bystanders.ROOT);

@@ -41,7 +41,12 @@ final class MovingWatcher {
     /** The {@code setWatches} requests of a client that has seen this zxid. */
     record Restore(ByteBuffer frames, int requests, long zxid) {}
 
-    private enum State { DISCONNECTED, CONNECTING, CONNECTED, EXPIRED }
+    private enum State {
+        DISCONNECTED,
+        CONNECTING,
+        CONNECTED,
+        EXPIRED
+    }
 
     private final Selector selector;
     private final List<InetSocketAddress> servers;
@@ -57,6 +62,7 @@ final class MovingWatcher {
     private int disconnects;
     /** When to connect, or to give up on the connection. */
     private long deadlineNanos = System.nanoTime();
+
     private long sentNanos;
 
     MovingWatcher(Selector selector, List<InetSocketAddress> servers, Restore restore) {
@@ -140,7 +146,8 @@ final class MovingWatcher {
             throw new EOFException();
         }
         input.flip();
-        while (input.remaining() >= Integer.BYTES && input.remaining() - Integer.BYTES >= input.getInt(input.position())) {
+        while (input.remaining() >= Integer.BYTES
+                && input.remaining() - Integer.BYTES >= input.getInt(input.position())) {
             int length = input.getInt();
             onFrame(input.position(), input.position() + length);
             input.position(input.position() + length);

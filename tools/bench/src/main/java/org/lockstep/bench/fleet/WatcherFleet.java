@@ -24,6 +24,7 @@ final class WatcherFleet implements Closeable {
     private static final String STEM = "/zkbench-watched/a-service-instance-";
     /** About 128 kB, as in ZooKeeper's client. */
     private static final int PATHS_PER_REQUEST = 3200;
+
     private static final int CHANGES_AT_ONCE = 100;
     private static final int CONNECTS_AT_ONCE = 10;
     private static final int TICK_MILLIS = 20;
@@ -35,7 +36,9 @@ final class WatcherFleet implements Closeable {
 
     WatcherFleet(List<InetSocketAddress> servers, int watchesEach) throws IOException {
         this.servers = servers;
-        paths = IntStream.range(0, watchesEach).mapToObj(i -> STEM + MovingWatcher.suffix(i)).toList();
+        paths = IntStream.range(0, watchesEach)
+                .mapToObj(i -> STEM + MovingWatcher.suffix(i))
+                .toList();
     }
 
     /** Creates the znodes, and returns when this many clients watch them. */
@@ -88,12 +91,15 @@ final class WatcherFleet implements Closeable {
                 changing.join();
             }
         }
-        return watchers.stream().mapToLong(watcher -> paths.size() - watcher.fired()).sum();
+        return watchers.stream()
+                .mapToLong(watcher -> paths.size() - watcher.fired())
+                .sum();
     }
 
     /** Waits until the condition holds for every live client. Returns whether it holds for all. */
     private boolean runUntil(long deadlineNanos, Predicate<MovingWatcher> condition) throws IOException {
-        while (!watchers.stream().allMatch(condition.or(MovingWatcher::isExpired)) && System.nanoTime() - deadlineNanos < 0) {
+        while (!watchers.stream().allMatch(condition.or(MovingWatcher::isExpired))
+                && System.nanoTime() - deadlineNanos < 0) {
             long nowNanos = System.nanoTime();
             for (MovingWatcher watcher : watchers) {
                 watcher.checkTimers(nowNanos);
@@ -109,10 +115,12 @@ final class WatcherFleet implements Closeable {
 
     @Override
     public String toString() {
-        return "%d of %d clients have their watches, and %d have expired, after %d lost or refused connections".formatted(
-                watchers.stream().filter(MovingWatcher::isWatching).count(), watchers.size(),
-                watchers.stream().filter(MovingWatcher::isExpired).count(),
-                watchers.stream().mapToInt(MovingWatcher::disconnects).sum());
+        return "%d of %d clients have their watches, and %d have expired, after %d lost or refused connections"
+                .formatted(
+                        watchers.stream().filter(MovingWatcher::isWatching).count(),
+                        watchers.size(),
+                        watchers.stream().filter(MovingWatcher::isExpired).count(),
+                        watchers.stream().mapToInt(MovingWatcher::disconnects).sum());
     }
 
     @Override

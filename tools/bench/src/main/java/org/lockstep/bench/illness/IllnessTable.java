@@ -33,13 +33,13 @@ public final class IllnessTable {
         List<String> header = new ArrayList<>();
         runner.columns().keySet().forEach(title -> header.add(title + ": p99"));
         header.addAll(List.of(LONGEST, FAILED, LOST, VIEWS));
-        Table table = new Table(TableStyle.PAGE, "Writes (ms)", header);
+        Table table = new Table(TableStyle.PAGE, "", header);
         for (Illness illness : runner.options().scenarios().columns().selected(Illness.values())) {
             List<String> row = new ArrayList<>(cells(runner, label(illness, P99)));
             for (String result : List.of(LONGEST, FAILED, LOST, VIEWS)) {
                 row.add(String.join(" / ", cells(runner, label(illness, result))));
             }
-            table.add(illness.title(), row);
+            table.add(illness.title() + " (ms)", row);
         }
         return table.markdown();
     }

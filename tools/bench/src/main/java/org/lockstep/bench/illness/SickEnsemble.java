@@ -27,8 +27,7 @@ import org.lockstep.compat.servers.ServerProcess;
 /** Three servers in network namespaces, one of which gets an {@link Illness}, and clients at the other two. */
 @NullMarked
 final class SickEnsemble {
-    static final int SERVERS = 3;
-
+    private static final int SERVERS = 3;
     private static final int VOLUME_MEBIBYTES = 2048;
     private static final long LOW_DISK_BYTES = 40_000_000;
     private static final double LOSS = 0.02;
@@ -53,12 +52,16 @@ final class SickEnsemble {
     SickEnsemble(Contender contender, Illness illness, boolean hitsLeader, Resources resources) throws IOException {
         this.illness = illness;
         cpuLimit = illness == Illness.STARVED_CPU ? resources.add(Cgroups.withCpuLimit(1, STARVED_CORES)) : null;
-        Path directory = Files.createTempDirectory(contender.directory(), "disks");
-        service = resources.add(contender.withServers(SERVERS).startOnSeparateHosts(contender.jvm(), prepareDisks(directory, resources)))
+        service = resources
+                .add(contender
+                        .withServers(SERVERS)
+                        .startOnSeparateHosts(contender.jvm(), prepareDisks(contender.directory(), resources)))
                 .withLogName(illness.word() + (hitsLeader ? "-leader" : "-follower"));
         service.awaitHealthy();
         sick = (service.leader() + (hitsLeader ? 0 : 1)) % SERVERS;
-        clients = resources.add(new Bystanders(List.of(service.address(sick + 1), service.address(sick + 2)))).connect();
+        clients = resources
+                .add(new Bystanders(List.of(service.address(sick + 1), service.address(sick + 2))))
+                .connect();
     }
 
     private Consumer<ServerOptions> prepareDisks(Path directory, Resources resources) throws IOException {
@@ -108,11 +111,12 @@ final class SickEnsemble {
             case LARGE_PACKETS -> network.dropPacketsAbove(sick, LARGEST_PACKET_BYTES);
             case NARROW_LINK -> network.limitBandwidth(sick, NARROW_KILOBITS);
             case STARVED_CPU -> Objects.requireNonNull(cpuLimit).add(0, server.pid());
-            case FLAPPING_LINK -> repeating.add(new Periodic("flapping", UP_MILLIS, () -> {
-                network.cutFromPeers(sick);
-                Sleep.millis(DOWN_MILLIS);
-                network.heal(sick);
-            }));
+            case FLAPPING_LINK ->
+                repeating.add(new Periodic("flapping", UP_MILLIS, () -> {
+                    network.cutFromPeers(sick);
+                    Sleep.millis(DOWN_MILLIS);
+                    network.heal(sick);
+                }));
             case CRASH_LOOP -> {
                 // On its own host, a starting JVM would take no CPU time from the other servers.
                 List<String> prefix = new ArrayList<>(List.of("chrt", "--idle", "0"));
@@ -128,6 +132,10 @@ final class SickEnsemble {
 
     private static void fillVolume(Path dataDir) throws IOException {
         long bytes = Files.getFileStore(dataDir).getUsableSpace() - LOW_DISK_BYTES;
-        Command.run("fallocate", "-l", Long.toString(bytes), dataDir.resolveSibling("filler").toString());
+        Command.run(
+                "fallocate",
+                "-l",
+                Long.toString(bytes),
+                dataDir.resolveSibling("filler").toString());
     }
 }

@@ -8,7 +8,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.support.Sleep;
 
@@ -21,7 +20,6 @@ public final class Cgroups implements Closeable {
 
     private static final Duration REMOVAL_LIMIT = Duration.ofSeconds(60);
     private static final int POLL_MILLIS = 50;
-    private static final AtomicInteger CREATED = new AtomicInteger();
 
     private final List<Path> groups = new ArrayList<>();
     private final Thread removeAtExit = new Thread(this::remove, "remove-cgroups");
@@ -31,7 +29,7 @@ public final class Cgroups implements Closeable {
         try {
             for (int i = 0; i < count; i++) {
                 Path group = Files.createDirectory(
-                        parent.resolve("zkBench-" + ProcessHandle.current().pid() + "-" + CREATED.getAndIncrement()));
+                        parent.resolve("zkBench-" + ProcessHandle.current().pid() + "-" + i));
                 groups.add(group);
                 Files.writeString(group.resolve(file), limit, StandardOpenOption.WRITE);
             }

@@ -15,7 +15,7 @@ public final class Processors {
     private Processors() {}
 
     /** The share of processor time, 0 to 1, that is not idle during the next {@code millis} milliseconds. */
-    public static double busyShare(int millis) throws IOException {
+    static double busyShare(int millis) throws IOException {
         long[] before = read();
         Sleep.millis(millis);
         long[] after = read();

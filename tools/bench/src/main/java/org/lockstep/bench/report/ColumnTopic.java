@@ -85,7 +85,7 @@ public enum ColumnTopic implements Choice {
             case LOCAL_CHURN -> List.of(Phase.RUN_IN, Phase.SATURATED);
             case SMALL -> List.copyOf(EnumSet.range(Phase.WRITER, Phase.STANDALONE));
             case SMALL_LIMITED -> List.of(Phase.LIMITED_200);
- case FLEETS -> List.of(Phase.CALM, Phase.FROZEN);
+            case FLEETS -> List.of(Phase.CALM, Phase.FROZEN);
             default -> List.of();
         };
     }
@@ -115,14 +115,14 @@ public enum ColumnTopic implements Choice {
             case CLOUD_LARGE, SMALL_LIMITED -> phases;
             case SMALL -> "Starts: " + options.rounds() + ". " + phases;
             case FLEETS -> "Expiries: " + options.rounds() + ". " + phases;
- case KEEP_CLIENTS -> RestartComparison.conditions(options);
+            case KEEP_CLIENTS -> RestartComparison.conditions(options);
             default -> znodes + phases;
         };
         int heap = switch (this) {
             case CLOUD_LARGE -> LargeTree.HEAP_MEGABYTES;
             case SMALL, SMALL_LIMITED -> SmallInstallation.HEAP_MEGABYTES;
             case FLEETS -> Fleets.HEAP_MEGABYTES;
- default -> options.heapMegabytes();
+            default -> options.heapMegabytes();
         };
         return timing + " " + Conditions.heap(heap);
     }

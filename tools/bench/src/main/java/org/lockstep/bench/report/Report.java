@@ -52,12 +52,16 @@ public record Report(
                     ReportTopic.ONE_SERVER,
                     ReportTopic.REGIONS,
                     ReportTopic.FSYNC_POLICIES,
-                    ReportTopic.SIZES)
+                    ReportTopic.SIZES,
+                    ReportTopic.FAR_STANDBY,
+                    ColumnTopic.FLEETS,
+                    ReportTopic.ILLNESSES)
             .map(Choice::word)
             .toList();
 
     /** The topics whose columns {@code --sides} chooses. They print the same table without {@code --report}. */
-    public static final List<String> WITH_COLUMNS = Stream.<Choice>concat(Stream.of(ColumnTopic.values()), Stream.of(ReportTopic.ILLNESSES, ReportTopic.FAR_STANDBY))
+    public static final List<String> WITH_COLUMNS = Stream.<Choice>concat(
+                    Stream.of(ColumnTopic.values()), Stream.of(ReportTopic.ILLNESSES, ReportTopic.FAR_STANDBY))
             .map(Choice::word)
             .toList();
 
@@ -108,7 +112,8 @@ public record Report(
     /** Returns false if the topic failed. One that is skipped has not. */
     private boolean measure(String name) throws IOException {
         int index = ColumnTopic.words().indexOf(name);
-        boolean needsRoot = index >= 0 ? ColumnTopic.values()[index].needsRoot() : name.equals(ReportTopic.ILLNESSES.word());
+        boolean needsRoot =
+                index >= 0 ? ColumnTopic.values()[index].needsRoot() : name.equals(ReportTopic.ILLNESSES.word());
         if (needsRoot && !CloudVolumes.isRoot()) {
             progress.println("zkBench: skipped " + name + ": its volumes, namespaces or cgroups need root");
             return true;

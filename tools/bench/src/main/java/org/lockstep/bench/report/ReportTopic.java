@@ -89,8 +89,8 @@ public enum ReportTopic implements Choice {
             }
             case SICK_SERVER -> Availability.run(runner.with(forSickServer(options)));
             case ILLNESSES -> Illnesses.run(runner);
-case FAR_STANDBY -> Availability.runFarStandby(runner);
-case SIZES -> Sizes.run(runner.with(options.withOnly(MANY_CLIENTS)));
+            case FAR_STANDBY -> Availability.runFarStandby(runner);
+            case SIZES -> Sizes.run(runner.with(options.withOnly(MANY_CLIENTS)));
             case GROWTH -> new Growth(runner).run();
             case IO_THREADS -> IoThreadCost.run(runner);
             case TLS -> {
@@ -111,7 +111,7 @@ case SIZES -> Sizes.run(runner.with(options.withOnly(MANY_CLIENTS)));
         return switch (this) {
             case GREEDY -> GreedyTable.of(GREEDY_KINDS, rows);
             case ILLNESSES -> IllnessTable.of(runner);
-case FSYNC_POLICIES, FAR_STANDBY -> Tables.columns(TableStyle.PAGE, runner.columns());
+            case FSYNC_POLICIES, FAR_STANDBY -> Tables.columns(TableStyle.PAGE, runner.columns());
             case FAULTS, REGIONS, STANDBYS -> Availability.tables(rows);
             case SICK_SERVER -> Tables.byRole(rows);
             case GROWTH -> new Growth(runner).table();
@@ -133,9 +133,15 @@ case FSYNC_POLICIES, FAR_STANDBY -> Tables.columns(TableStyle.PAGE, runner.colum
             case ONE_SERVER, SIZES, IO_THREADS, TLS -> Conditions.rounds(options, warmup);
             case THREE_SERVERS, FAULTS, REGIONS, STANDBYS, FSYNC_POLICIES ->
                 Conditions.rounds(options, warmup * Runner.ENSEMBLE_WARMUP_FACTOR);
-            case ILLNESSES -> "Phases in seconds: calm %s, ill %s.".formatted(seconds(options.scenarios().columns().seconds(Phase.CALM)), seconds(options.scenarios().columns().seconds(Phase.ILL)));
-case FAR_STANDBY -> "Each region: %s s. Warm-up: %s s.".formatted(seconds(options.seconds()), seconds(warmup * Runner.ENSEMBLE_WARMUP_FACTOR));
-case MEMORY -> "Rounds: " + options.rounds() + ".";
+            case ILLNESSES ->
+                Stream.of(Phase.CALM, Phase.ILL, Phase.APACHE_ILL)
+                        .map(phase -> phase.word() + " "
+                                + seconds(options.scenarios().columns().seconds(phase)))
+                        .collect(Collectors.joining(", ", "Phases in seconds: ", "."));
+            case FAR_STANDBY ->
+                "Each region: %s s. Warm-up: %s s."
+                        .formatted(seconds(options.seconds()), seconds(warmup * Runner.ENSEMBLE_WARMUP_FACTOR));
+            case MEMORY -> "Rounds: " + options.rounds() + ".";
             case SICK_SERVER ->
                 "Turns of %s s. Warm-up: %s s. \"After the start\" covers %s s."
                         .formatted(

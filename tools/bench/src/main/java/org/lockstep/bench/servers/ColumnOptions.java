@@ -39,7 +39,9 @@ public record ColumnOptions(
 
     /** Those of a table's rows that are to be measured. */
     public <C extends Choice> List<C> selected(C[] all) {
-        return Stream.of(all).filter(row -> rows.isEmpty() || rows.contains(row.word())).toList();
+        return Stream.of(all)
+                .filter(row -> rows.isEmpty() || rows.contains(row.word()))
+                .toList();
     }
 
     /** Zero for a phase that is left out. */

@@ -28,7 +28,8 @@ public enum Phase implements Choice {
     STANDALONE(0, "a standalone server without clients (small)"),
     LIMITED_200(15, "as rate-200 (small-limited)"),
     CALM(15, "unmeasured load at 200 requests a second before the fault"),
-    ILL(120, "that load, from the onset of the illness (illnesses)"),
+    ILL(120, "that load, from the onset of Lockstep's illness (illnesses)"),
+    APACHE_ILL(120, "the same for ZooKeeper"),
     FROZEN(45, "that load beside frozen watchers, whose sessions expire after 40 s (fleets)");
 
     private final double defaultSeconds;
