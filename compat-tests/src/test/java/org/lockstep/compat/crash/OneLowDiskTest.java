@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +39,7 @@ import org.lockstep.compat.servers.ServerProcess;
 @Tag("slow")
 class OneLowDiskTest {
     private static final int DISK_MEGABYTES = 300;
-    private static final int VALUES_PER_MEGABYTE = 11;
+    private static final int VALUES_PER_MEGABYTE = 10;
     private static final int GROWTH_MEGABYTES = 120;
     private static final int KEPT_MEGABYTES = 25;
     private static final int LOW_MEGABYTES = 50;
@@ -87,8 +89,8 @@ class OneLowDiskTest {
         createUntilLogged(STOPPED);
         assertFalse(sick.isServing());
         assertTrue(status().contains(STOPPED));
-        for (int i = 0; i < 2 * EXHAUSTED_MEGABYTES * VALUES_PER_MEGABYTE; i++) { // more log than it has space for
-            client.setData(paths.get(0), VALUE, -1);
+        for (int i = 0; i < 2 * EXHAUSTED_MEGABYTES; i++) { // more log than it has space for
+            client.multi(Collections.nCopies(VALUES_PER_MEGABYTE, Op.setData(paths.get(0), VALUE, -1)));
         }
 
         ensemble.server(1).kill();
@@ -115,8 +117,8 @@ class OneLowDiskTest {
 
         leaveFree(1);
         foreignFiles.add(disk.fillCompletely());
-        for (int i = 0; i < 100; i++) {
-            create(client, VALUE);
+        for (int i = 0; i < 10; i++) {
+            grow();
         }
         freeSpace();
         sick.kill(); // it has exited, unless it stopped following in time
@@ -125,6 +127,7 @@ class OneLowDiskTest {
     }
 
     @Test
+    @Tag("release")
     void anObserverNeverLimitsTheVoters() throws Exception {
         start(1, options -> {});
         outgrowAndShrink();
@@ -135,10 +138,10 @@ class OneLowDiskTest {
         leaveFree(GROWTH_MEGABYTES);
         while (!sick.log().contains(STOPPED)) {
             assertTrue(paths.size() < DISK_MEGABYTES * VALUES_PER_MEGABYTE && sick.isAlive(), sick::logTail);
-            create(client, VALUE);
+            grow();
         }
         while (paths.size() < GROWTH_MEGABYTES * VALUES_PER_MEGABYTE) {
-            create(client, VALUE);
+            grow();
         }
         assertTrue(sick.isAlive(), sick::logTail);
         List<String> surplus = paths.subList(KEPT_MEGABYTES * VALUES_PER_MEGABYTE, paths.size());
@@ -187,6 +190,14 @@ class OneLowDiskTest {
 
     private void create(ZooKeeper through, byte[] data) throws Exception {
         paths.add(through.create("/n", data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL));
+    }
+
+    /** Adds about a megabyte. */
+    private void grow() throws Exception {
+        Op create = Op.create("/n", VALUE, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
+        for (OpResult result : client.multi(Collections.nCopies(VALUES_PER_MEGABYTE, create))) {
+            paths.add(((OpResult.CreateResult) result).getPath());
+        }
     }
 
     private boolean tryCreate() throws Exception {
