@@ -155,8 +155,8 @@ public final class LowDiskPolicy {
 
     private void impose(DiskLevel level, boolean isLow) {
         if (level.isLow() && !imposed.isLow()) {
-            LOG.warn("Requests that add data are refused, because this server's disk is nearly full and too few other"
-                    + " voters with ample space can take over. Reads and deletes still work");
+            LOG.warn("Requests that add data are refused while this server serves: its disk is nearly full, and no"
+                    + " majority with ample space can do without it. Reads and deletes still work");
         } else if (isLow && !level.isLow() && (imposed.isLow() || !wasLow)) {
             LOG.warn("The other servers accept writes regardless of this server's nearly full disk. This server stays"
                     + " outside the view, and stops serving clients if its space runs out");
