@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.client.BenchClient;
+import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -74,6 +75,21 @@ class KeeperSettingTest {
                     new BenchClient(new InetSocketAddress(ServerProcess.HOST, server.port()), TIMEOUT_MILLIS)) {
                 assertNull(client.getData("/keeper/feature_flags"));
             }
+        }
+    }
+
+    @Tag("release")
+    @Test
+    void oneVoterThatRestartsWithASmallHeapLeavesThemOn(@TempDir Path home) throws Exception {
+        try (EnsembleProcesses ensemble = new EnsembleProcesses(
+                3, home, options -> options.patient().heapMegabytes(256).set("keeperExtensions", "true"))) {
+            ensemble.start();
+            ensemble.server(2).stop();
+            ensemble.options().get(2).heapMegabytes(128);
+            ensemble.server(2).start();
+            Await.view(ensemble.server(0), "1,2,3");
+            Await.logged(ensemble.server(2), "keeperExtensions needs a heap");
+            assertEquals("2", ensemble.server(0).word("apiv"));
         }
     }
 

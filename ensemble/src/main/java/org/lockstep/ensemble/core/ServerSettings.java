@@ -11,10 +11,13 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param wanted the configured values; their feature level is the highest that this server allows
  * @param activation how far this server is in asking for that level
- * @param details whatever else the driver wants other servers to know; the core only carries it
+ * @param details whatever else the driver wants other servers to know
  */
 @NullMarked
 public record ServerSettings(SharedSettings wanted, Activation activation, Map<String, String> details) {
+    /** A detail that is "true" if only a small heap keeps this server from wanting {@code keeperExtensions}. */
+    public static final String LACKS_HEAP_FOR_KEEPER = "lacksHeapForKeeper";
+
     /** A level is activated once all voters allow it, and either one requests it or none is waiting. */
     public enum Activation {
         WAITING,
@@ -24,5 +27,9 @@ public record ServerSettings(SharedSettings wanted, Activation activation, Map<S
 
     public ServerSettings {
         details = Collections.unmodifiableMap(new TreeMap<>(details));
+    }
+
+    public boolean lacksHeapForKeeper() {
+        return Boolean.parseBoolean(details.get(LACKS_HEAP_FOR_KEEPER));
     }
 }

@@ -7,6 +7,7 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.ServerSettings.Activation;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -61,6 +62,8 @@ final class SettingsWatch {
         FeatureLevelConfig level = now.featureLevel();
         boolean waited = System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(level.delayMillis());
         Activation automatic = waited ? Activation.READY : Activation.WAITING;
+        replica.configuration()
+                .announce(ServerSettings.LACKS_HEAP_FOR_KEEPER, Boolean.toString(now.lacksHeapForKeeper()));
         replica.configuration().configure(now.sharedSettings(), level.automatic() ? automatic : Activation.REQUESTED);
     }
 

@@ -101,6 +101,9 @@ public final class SettingsExchange {
                 .map(ServerSettings::wanted)
                 .reduce(SharedSettings::stricter)
                 .orElseThrow();
+        if (current != null && current.keeperExtensions() && keepsKeeperExtensions(known, voterIds.size())) {
+            wanted = wanted.withLevel3Settings(wanted.journalBytes(), true);
+        }
         int level = previous == null ? SharedSettings.LEVEL_MIN : previous.featureLevel();
         if (complete && previous == null) {
             level = wanted.featureLevel();
@@ -111,6 +114,14 @@ public final class SettingsExchange {
             return null;
         }
         return (complete || current == null ? wanted : wanted.stricter(current)).withFeatureLevel(level);
+    }
+
+    /** Turning them off disconnects their clients everywhere, so small heaps do that only if writes depend on them. */
+    private boolean keepsKeeperExtensions(List<ServerSettings> known, int voters) {
+        long others = voters
+                - known.stream().filter(ServerSettings::lacksHeapForKeeper).count();
+        return others >= Math.max(voters / 2 + 1, context.electorate.minView(voters))
+                && known.stream().allMatch(voter -> voter.wanted().keeperExtensions() || voter.lacksHeapForKeeper());
     }
 
     private List<ServerSettings> known(List<Integer> serverIds) {

@@ -408,10 +408,9 @@ final class ConfigReader {
                     + journalBytesMax + ". Lower it or raise the heap");
         }
         if (heap < RemovalBudget.MIN_HEAP_BYTES && (Boolean) source.value(Setting.KEEPER_EXTENSIONS)) {
-            source.keep(Setting.KEEPER_EXTENSIONS, false);
             source.warnings().add("keeperExtensions needs a heap of at least " + (RemovalBudget.MIN_HEAP_BYTES >> 20)
-                    + " MB, but it is " + (heap >> 20) + " MB. As a voter, this server turns them off for the ensemble;"
-                    + " as an observer, it can run out of memory. Raise the heap");
+                    + " MB, but it is " + (heap >> 20) + " MB. As a voter, this server keeps them from being turned on."
+                    + " If the others keep them on, it can run out of memory. Raise the heap");
         }
     }
 

@@ -19,6 +19,7 @@ import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.config.ThrottleConfig;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.state.requests.RemovalBudget;
 
 /**
  * What an operator has decided, checked and complete: no accessor returns a value that a server could not run with. Immutable.
@@ -448,7 +449,13 @@ public final class ServerConfig {
     public SharedSettings sharedSettings() {
         return new SharedSettings(featureLevel().highest(), fsyncPolicy(), texts(Setting.BARRIER_PATHS), skipAcl(), enforceQuota(),
                 extendedTypesEnabled(), digestAuthEnabled(), reconfigEnabled(),
-                Math.toIntExact((Long) values.get(Setting.EVENT_JOURNAL_BYTES)), (Boolean) values.get(Setting.KEEPER_EXTENSIONS));
+                Math.toIntExact((Long) values.get(Setting.EVENT_JOURNAL_BYTES)),
+                (Boolean) values.get(Setting.KEEPER_EXTENSIONS) && !lacksHeapForKeeper());
+    }
+
+    /** Whether {@code keeperExtensions} is set, but the largest recursive removal does not fit into this heap. */
+    public boolean lacksHeapForKeeper() {
+        return (Boolean) values.get(Setting.KEEPER_EXTENSIONS) && Runtime.getRuntime().maxMemory() < RemovalBudget.MIN_HEAP_BYTES;
     }
 
     /** The fsync policy that this server asks for. */
