@@ -81,6 +81,11 @@ public final class OpCode {
     public static final int EVENTS_READ = -1011;
     /** Internal, from feature level 4: how long some sessions have been silent, for a view's new members. Takes no zxid. */
     public static final int SESSIONS_SILENT = -1012;
+    /**
+     * Internal, from feature level 6: one step in the end of a session that is too large for a single one. Its body says whether the
+     * session has expired, and lists the paths to delete. Takes a zxid.
+     */
+    public static final int DELETE_EPHEMERALS = -1013;
 
     private OpCode() {}
 }

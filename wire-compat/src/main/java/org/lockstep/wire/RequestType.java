@@ -32,6 +32,7 @@ public enum RequestType {
     MARKER(OpCode.MARKER, Kind.INTERNAL, PathPlace.NONE, "marker", "NA"),
     SESSIONS_HEARD(OpCode.SESSIONS_HEARD, Kind.INTERNAL, PathPlace.NONE, "sessionsHeard", "NA"),
     SESSIONS_SILENT(OpCode.SESSIONS_SILENT, Kind.INTERNAL, PathPlace.NONE, "sessionsSilent", "NA"),
+    DELETE_EPHEMERALS(OpCode.DELETE_EPHEMERALS, Kind.INTERNAL, PathPlace.NONE, "deleteEphemerals", "NA"),
     EVENTS_READ(OpCode.EVENTS_READ, Kind.INTERNAL, PathPlace.NONE, "eventsRead", "NA"),
     COMPARE_DIGEST(OpCode.COMPARE_DIGEST, Kind.INTERNAL, PathPlace.NONE, "compareDigest", "NA"),
     DISK_ROOM(OpCode.DISK_ROOM, Kind.INTERNAL, PathPlace.NONE, "diskRoom", "NA"),

@@ -13,6 +13,7 @@ import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Command;
 import org.lockstep.state.Node;
+import org.lockstep.state.SessionEndStep;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
@@ -88,6 +89,23 @@ public final class FixedLog {
         log.session = FIRST_SESSION;
         log.identities = SUPER;
         log.changeMembership(MembershipChange.Kind.RECONFIG, 3);
+    }
+
+    /** Applies to an empty state the entries that feature level 6 adds. */
+    static void applyLevel6(StateMachine machine, GoldenFile results) throws MalformedRecordException {
+        FixedLog log = new FixedLog(machine, results);
+        machine.useOptions(6, StateOptions.DEFAULTS);
+        log.apply("create session", OpCode.CREATE_SESSION, out -> owner(out, 10_000));
+        log.create("create", "/persistent", PERSISTENT);
+        for (String path : List.of("/a", "/b", "/c")) {
+            log.create("create ephemeral", path, EPHEMERAL);
+        }
+        log.apply("delete no ephemerals", OpCode.DELETE_EPHEMERALS, SessionEndStep.encode(true, List.of()));
+        log.apply("attach an ending session", OpCode.ATTACH_SESSION, out -> owner(out, 10_000));
+        log.create("create in an ending session", "/d", EPHEMERAL);
+        List<String> paths = List.of("/c", "/b", "/missing", "/persistent");
+        log.apply("delete ephemerals", OpCode.DELETE_EPHEMERALS, SessionEndStep.encode(false, paths));
+        log.apply("close an ending session", OpCode.CLOSE_SESSION, new byte[0]);
     }
 
     /** Applies to an empty state the entries that feature level 4 adds, and returns the session that they are about. */

@@ -48,10 +48,14 @@ final class WriteStage implements Stage {
         reconfigurations = value;
     }
 
-    /** An earlier stage: holds a write back while the reads before it could not all be answered in one step. */
+    /**
+     * An earlier stage: holds a write back while the reads before it could not all be answered in one step. A write
+     * behind a {@code closeSession} is held until the connection closes, because it could overtake that request.
+     */
     static Outcome waitForReads(Request write) {
         RequestQueue queue = write.connection.queue;
-        boolean mustWait = queue.hasAsynchronousRead()
+        boolean mustWait = write.connection.closesSession()
+                || queue.hasAsynchronousRead()
                 || queue.waitingCostlyReads() >= Pipeline.COSTLY_READS_MAX
                 || queue.writesInFlight() == 0 && queue.waitingReads() > FORCED_READS_MAX;
         return mustWait ? Outcome.NOT_YET : Outcome.NEXT;

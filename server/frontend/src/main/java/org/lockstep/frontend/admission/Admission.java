@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.frontend.connection.Connection;
@@ -12,6 +13,7 @@ import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.frontend.connection.Stage.Outcome;
 import org.lockstep.replica.intake.RequestOrder;
+import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.RequestLimits;
 import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.wire.ErrorCode;
@@ -27,6 +29,8 @@ public final class Admission {
     private final FrontendClock clock;
     private final Supplier<DiskLevel> diskLevel;
     private final Consumer<Request> auditRefusal;
+    private final StateMachine state;
+    private final long oneStepBytesMax;
     private final RequestLimits limits;
     private final LargeRequests largeRequests;
     private final RequestThrottle throttle;
@@ -47,7 +51,9 @@ public final class Admission {
         this.clock = clock;
         this.diskLevel = diskLevel;
         this.auditRefusal = auditRefusal;
-        this.limits = order.state()
+        this.state = order.state();
+        this.oneStepBytesMax = options.limits().oneStepBytesMax();
+        this.limits = state
                 .requestLimits(
                         options.limits().maxAclEntries(), options.limits().keptPaths());
         this.largeRequests = new LargeRequests(options.throttles());
@@ -86,6 +92,8 @@ public final class Admission {
                     request, ErrorCode.THROTTLED_OP, Refusal.THROTTLED, "it waited longer than throttled_op_wait_time");
         }
         limits.setDiskLevel(diskLevel.get(), clock.nanos());
+        boolean endsInSteps = state.featureLevel() >= SharedSettings.LEVEL_SESSION_STEPS;
+        limits.setOneStepBytesMax(endsInSteps ? Long.MAX_VALUE : oneStepBytesMax);
         int error = limits.check(
                 request.opcode(),
                 connection.sessionId(),

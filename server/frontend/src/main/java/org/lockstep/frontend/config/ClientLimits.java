@@ -20,8 +20,6 @@ public record ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watch
 
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
     private static final long DEFAULT_BYTES = MemoryShare.defaultLimit(HEAP_BYTES);
-    /** A session's ephemerals are deleted in one step, which takes several times their memory until the next checkpoint. */
-    private static final long DEFAULT_SESSION_BYTES = DEFAULT_BYTES / 4;
 
     public static final ClientLimits DEFAULTS = of(64, 1000, DEFAULT_BYTES, DEFAULT_BYTES);
 
@@ -36,11 +34,17 @@ public record ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watch
     /** One connection may have half of the {@code watchBytes}, one session at most three quarters of the {@code ephemeralBytes}. */
     public static ClientLimits of(int maxIdentities, int maxAclEntries, long watchBytes, long ephemeralBytes) {
         long sharedBytes = MemoryShare.sharedLimit(HEAP_BYTES, watchBytes, ephemeralBytes);
-        // Earlier releases gave a session three quarters. From the default up, ending such a session would exhaust the heap.
-        long sessionBytes = ephemeralBytes < DEFAULT_BYTES ? ephemeralBytes / 4 * 3 : DEFAULT_SESSION_BYTES;
         return new ClientLimits(maxIdentities, maxAclEntries,
                 new HeapShare(watchBytes / 2, watchBytes, sharedBytes, sharedBytes - ephemeralBytes),
-                new HeapShare(sessionBytes, ephemeralBytes, sharedBytes, sharedBytes - watchBytes));
+                new HeapShare(ephemeralBytes / 4 * 3, ephemeralBytes, sharedBytes, sharedBytes - watchBytes));
+    }
+
+    /**
+     * The limit for one session below feature level 6. Its ephemerals are then deleted in one step, which takes several times their
+     * memory, so it gets less unless {@code ephemeralBytes} is set.
+     */
+    public long oneStepBytesMax() {
+        return keptPaths.ofAllBytesMax() == DEFAULT_BYTES ? DEFAULT_BYTES / 4 : keptPaths.ofOneBytesMax();
     }
 
     /** What the identities of a connection may take together. */

@@ -1,15 +1,26 @@
 package org.lockstep.frontend.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
-import org.lockstep.state.HeapShare;
 
 class ClientLimitsTest {
     @Test
-    void raisingEphemeralBytesDoesNotRaiseTheLimitOfOneSession() {
-        HeapShare defaults = ClientLimits.DEFAULTS.keptPaths();
-        assertEquals(defaults.ofOneBytesMax(), sessionLimit(defaults.ofAllBytesMax() + 1));
+    void aLargerEphemeralBytesNeverGivesASessionLess() {
+        long usual = ClientLimits.DEFAULTS.keptPaths().ofAllBytesMax();
+        long before = 0;
+        for (long bytes : new long[] {usual / 8, usual - 1, usual, usual + 1, 2 * usual}) {
+            assertTrue(sessionLimit(bytes) >= before, bytes + " bytes");
+            before = sessionLimit(bytes);
+        }
+    }
+
+    @Test
+    void belowFeatureLevelSixOnlyTheDefaultGivesASessionLessThanThreeQuarters() {
+        long usual = ClientLimits.DEFAULTS.keptPaths().ofAllBytesMax();
+        assertEquals(usual / 4, ClientLimits.DEFAULTS.oneStepBytesMax());
+        assertEquals(sessionLimit(usual + 1), ClientLimits.of(64, 1000, usual, usual + 1).oneStepBytesMax());
     }
 
     @Test

@@ -14,8 +14,6 @@ public final class SlotInFlight {
     public byte[] payload;
     /** Bytes of the multis in it, whose requests can be very small and very many. */
     public long multiBytes;
-    /** Of the sessions that end in it. */
-    public int ephemerals;
     public long openedNanos;
     public long sealedNanos;
     public long securedNanos;
@@ -41,7 +39,7 @@ public final class SlotInFlight {
         return pendings.size();
     }
 
-    Pending pending(int i) {
+    public Pending pending(int i) {
         return pendings.get(i);
     }
 

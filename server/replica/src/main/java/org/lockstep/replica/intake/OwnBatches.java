@@ -29,9 +29,6 @@ public final class OwnBatches {
 
     /** Nodes that are copied as they are cost such a part of what the requests in a multi do. */
     private static final int MIGRATION_PARTS = 4;
-    /** An ephemeral that goes with its session counts as a delete of this size in a multi. */
-    private static final int DELETE_BYTES = 64;
-    static final int EPHEMERALS_MAX = MULTI_BYTES_MAX / DELETE_BYTES;
 
     private final MainLoop clock;
     private final EnsembleClock time;
@@ -50,6 +47,7 @@ public final class OwnBatches {
     private boolean mayStandBy;
     private long origin;
     private long batches;
+    private Runnable onDrop = () -> {};
 
     public OwnBatches(MainLoop clock, EnsembleClock time, ReplicaMetrics metrics) {
         this.clock = clock;
@@ -116,7 +114,7 @@ public final class OwnBatches {
             building = new SlotInFlight();
             building.openedNanos = clock.nanoTime();
             batch.begin(0);
-            if (namesOrigin || mayStandBy && (sessionId == 0 || opcode == OpCode.EXPIRE_SESSION)) {
+            if (namesOrigin || mayStandBy && (sessionId == 0 || opcode == OpCode.EXPIRE_SESSION || opcode == OpCode.DELETE_EPHEMERALS)) {
                 byte[] name = ByteBuffer.allocate(2 * Long.BYTES).putLong(origin).putLong(++batches).array();
                 put(reply -> {}, OpCode.MARKER, 0, 0, 0, ids, name, 0, name.length);
             }
@@ -127,27 +125,10 @@ public final class OwnBatches {
     /** The batch that is being built takes so much more, or another one is begun. */
     void makeRoom(long bytes) {
         if (building != null && batch.length() + bytes > BATCH_BYTES_MAX) {
-            finishBuilding();
+            close();
+            full.add(building);
+            building = null;
         }
-    }
-
-    private void finishBuilding() {
-        close();
-        full.add(building);
-        building = null;
-    }
-
-    /** The last request ends a session with so many ephemerals. No checkpoint frees memory within a slot, so few share one. */
-    void countEphemerals(int count) {
-        building.ephemerals += count;
-        building.multiBytes += (long) count * DELETE_BYTES;
-        if (building.ephemerals >= EPHEMERALS_MAX) {
-            finishBuilding();
-        }
-    }
-
-    boolean nextDeletesManyEphemerals() {
-        return !full.isEmpty() && full.peek().ephemerals >= EPHEMERALS_MAX;
     }
 
     private void put(Pending pending, int opcode, long sessionId, int attach, int cxid, byte[] ids, byte[] body, int offset,
@@ -251,6 +232,10 @@ public final class OwnBatches {
         outstandingBytes -= bytes;
     }
 
+    void setOnDrop(Runnable task) {
+        onDrop = task;
+    }
+
     /** Forgets everything: the clients are dropped, nobody waits any more. */
     public void drop() {
         building = null;
@@ -261,6 +246,7 @@ public final class OwnBatches {
         inFlightCount = 0;
         inFlightMultiBytes = 0;
         outstandingBytes = 0;
+        onDrop.run();
     }
 
     /** The time that has certainly come, on the clock that stamps the batches. */

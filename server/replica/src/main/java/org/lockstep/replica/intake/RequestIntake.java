@@ -49,6 +49,7 @@ public final class RequestIntake implements RequestOrder {
     private final Barriers barriers;
     private final Notes notes;
     private final FetchQueue.Readers readers;
+    private final SessionEnds sessionEnds;
     private final FatalHandler fatal;
     private Runnable beforeDelivery = () -> {};
     private Runnable afterDelivery = () -> {};
@@ -80,6 +81,16 @@ public final class RequestIntake implements RequestOrder {
         this.notes = notes;
         this.readers = readers;
         this.fatal = fatal;
+        sessionEnds = new SessionEnds(
+                applier.state(), own, backlog::changedBytesMax, this::removalShareBytes, this::fetchWhileRunning, current::scheduleTurn);
+    }
+
+    private void fetchWhileRunning(Runnable fetch, Runnable done) {
+        readers.run(fetch, () -> {
+            if (current.isRunning()) {
+                done.run();
+            }
+        });
     }
 
     // ---- for the front end
@@ -112,9 +123,10 @@ public final class RequestIntake implements RequestOrder {
             int length) {
         try {
             backlog.submitted(opcode == OpCode.MULTI ? length : 0, own.outstandingBytes());
-            own.add(pending, opcode, sessionId, attach, cxid, ids, body, offset, length);
             if (opcode == OpCode.CLOSE_SESSION || opcode == OpCode.EXPIRE_SESSION) {
-                own.countEphemerals(state().ephemeralsOf(sessionId).size());
+                sessionEnds.add(pending, opcode, sessionId, attach, cxid, ids);
+            } else {
+                own.add(pending, opcode, sessionId, attach, cxid, ids, body, offset, length);
             }
         } catch (Throwable e) {
             fatal.onFatal("adding a request to its batch failed", e); // half of it must not get into the log
@@ -242,7 +254,7 @@ public final class RequestIntake implements RequestOrder {
         if (current.isInTransition() || core.status().role().isInView() && !role().isInView()) {
             return; // earlier batches may have to be sent again first, or their clients are about to be dropped
         }
-        while (hasNextBatch()
+        while (own.hasNext()
                 && core.mayTakeMore()
                 && !view.zxidsAreUsedUp(own.inFlightCount(), core)
                 && pacing.tryPass()) {
@@ -250,15 +262,9 @@ public final class RequestIntake implements RequestOrder {
         }
     }
 
-    /** Sessions can end at any time, and all at once, so their ephemerals may have to wait for a checkpoint. */
-    private boolean hasNextBatch() {
-        return own.hasNext()
-                && !(own.nextDeletesManyEphemerals() && state().changedBytes() >= backlog.changedBytesMax());
-    }
-
     /** To be called after slots were applied, because the next batch may have waited for them. */
     public void resumeBatches() {
-        if (hasNextBatch() && !pacing.isWaiting()) {
+        if (own.hasNext() && !pacing.isWaiting()) {
             current.scheduleTurn();
         }
     }
@@ -268,9 +274,7 @@ public final class RequestIntake implements RequestOrder {
     }
 
     public void roomMade() {
-        if (own.nextDeletesManyEphemerals()) {
-            resumeBatches();
-        }
+        resumeSessionEnds();
         roomMade.run();
     }
 
@@ -282,6 +286,13 @@ public final class RequestIntake implements RequestOrder {
     public void afterDelivery() {
         freshReads.look();
         afterDelivery.run();
+        resumeSessionEnds();
+    }
+
+    private void resumeSessionEnds() {
+        if (!current.isStopping()) {
+            sessionEnds.resume();
+        }
     }
 
     /** Who waits for {@code slot}, which a standby replays from the base of the view that it joins. */

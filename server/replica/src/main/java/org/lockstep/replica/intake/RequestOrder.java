@@ -27,7 +27,8 @@ public interface RequestOrder {
 
     /**
      * Puts a request into the order. {@code pending} is called when it is applied; never, when this process is excluded from
-     * the view before. What one server submits is applied in the order submitted, across changes of view too.
+     * the view before. What one server submits is applied in the order submitted, across changes of view too. Only the end of a
+     * session may be overtaken, also by {@link #afterOwnWrites}: see {@link SessionEnds}.
      *
      * @param attach the session's attach counter as this server knows it
      * @param ids the connection's identities as a jute vector; kept, never changed

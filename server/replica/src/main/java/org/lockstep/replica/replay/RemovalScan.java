@@ -6,6 +6,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.Command;
+import org.lockstep.state.SessionEndStep;
 import org.lockstep.state.WriteRecord;
 import org.lockstep.state.requests.RemovalBudget;
 import org.lockstep.wire.JuteReader;
@@ -63,6 +64,9 @@ final class RemovalScan {
         long znodes = 0;
         command.body(body);
         try {
+            if (command.opcode == OpCode.DELETE_EPHEMERALS) {
+                return SessionEndStep.readPaths(body).size();
+            }
             if (command.opcode == OpCode.REMOVE_RECURSIVE) {
                 write.read(command.opcode, body);
                 return write.limit();

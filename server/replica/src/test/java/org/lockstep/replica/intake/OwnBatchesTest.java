@@ -66,18 +66,4 @@ class OwnBatchesTest {
         own.delivered(new Slot(new Position(1, 0, 0), first));
         assertTrue(own.hasNext());
     }
-
-    @Test
-    void sessionsWithManyEphemeralsEndInSeparateSlots() {
-        for (int session = 1; session <= 3; session++) {
-            own.add(reply -> {}, OpCode.EXPIRE_SESSION, session, 0, 0, new byte[0], BODY, 0, 0);
-            own.countEphemerals(OwnBatches.EPHEMERALS_MAX / 2);
-        }
-        assertTrue(own.nextDeletesManyEphemerals());
-        byte[] first = own.takeNext();
-        assertEquals(2, BatchReader.countOf(first));
-        assertFalse(own.hasNext());
-        own.delivered(new Slot(new Position(1, 0, 0), first));
-        assertTrue(own.hasNext());
-    }
 }

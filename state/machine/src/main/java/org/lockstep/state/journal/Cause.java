@@ -1,6 +1,8 @@
 package org.lockstep.state.journal;
 
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.state.Command;
+import org.lockstep.state.SessionEndStep;
 import org.lockstep.wire.OpCode;
 
 /** Why a znode changed. The journal stores the ordinal in two bits. */
@@ -15,12 +17,13 @@ public enum Cause {
     /** A server deleted a container or TTL znode, changed the membership, or copied a change from ZooKeeper. */
     SERVER;
 
-    static Cause of(int opcode, long sessionId) {
-        return switch (opcode) {
+    static Cause of(Command command) {
+        return switch (command.opcode) {
             case OpCode.CLOSE_SESSION -> SESSION_CLOSED;
             case OpCode.EXPIRE_SESSION -> SESSION_EXPIRED;
+            case OpCode.DELETE_EPHEMERALS -> SessionEndStep.isExpiry(command) ? SESSION_EXPIRED : SESSION_CLOSED;
             case OpCode.REAP_NODE, OpCode.MIGRATE -> SERVER;
-            default -> sessionId == 0 ? SERVER : REQUEST;
+            default -> command.sessionId == 0 ? SERVER : REQUEST;
         };
     }
 }

@@ -109,7 +109,7 @@ public final class Journal {
     /** Names the request that the next records belong to. */
     public void beginRequest(long requestTimeMillis, Command command) {
         timeMillis = requestTimeMillis;
-        cause = Cause.of(command.opcode, command.sessionId);
+        cause = Cause.of(command);
         sessionId = cause == Cause.SERVER ? 0 : command.sessionId;
     }
 

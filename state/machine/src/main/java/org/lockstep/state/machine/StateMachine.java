@@ -580,6 +580,11 @@ public final class StateMachine {
         return session == null ? Set.of() : Collections.unmodifiableSet(session.ephemerals());
     }
 
+    /** The ephemerals that a session has now, for ending it in steps. */
+    public EphemeralsByAge ephemeralsByAge(long sessionId) {
+        return new EphemeralsByAge(overlay, ephemeralsOf(sessionId));
+    }
+
     /** Sets who hears of sessions that move and end; one listener at a time. */
     public void setSessionListener(SessionListener listener) {
         ordered.sessionWrites.setListener(listener);

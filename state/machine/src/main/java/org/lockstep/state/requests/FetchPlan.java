@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.Command;
 import org.lockstep.state.Fetches;
+import org.lockstep.state.SessionEndStep;
 import org.lockstep.state.Turn;
 import org.lockstep.state.WriteRecord;
 import org.lockstep.state.sessions.Session;
@@ -141,6 +142,10 @@ public final class FetchPlan {
         switch (command.opcode) {
             case OpCode.MULTI -> parts = Parts.MULTI;
             case OpCode.CLOSE_SESSION, OpCode.EXPIRE_SESSION -> beginEphemerals(store.sessions.get(command.sessionId));
+            case OpCode.DELETE_EPHEMERALS -> {
+                paths = SessionEndStep.readPaths(in).iterator();
+                parts = Parts.EPHEMERALS;
+            }
             case OpCode.REAP_NODE -> deleted(decoder.read(in));
             default -> {
                 if (WriteOperation.of(command.opcode) != null) {

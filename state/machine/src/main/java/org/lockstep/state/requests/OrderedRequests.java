@@ -90,7 +90,8 @@ public final class OrderedRequests {
         plugged.begin(false);
         int err = firing ? ErrorCode.OK : switch (command.opcode) {
             case OpCode.MULTI -> multi.goOn(body, reply.body, turn);
-            case OpCode.CLOSE_SESSION, OpCode.EXPIRE_SESSION -> sessionWrites.goOnClosing(turn);
+            case OpCode.CLOSE_SESSION, OpCode.EXPIRE_SESSION -> sessionWrites.goOnClosing(command.sessionId, turn);
+            case OpCode.DELETE_EPHEMERALS -> sessionWrites.goOnDeleting(turn);
             default -> writes.execute(request, reply.body, turn);
         };
         return conclude(err, command, reply, turn);
@@ -174,6 +175,7 @@ public final class OrderedRequests {
             }
             case ATTACH_SESSION -> sessionWrites.attach(sessionId, attach, in.readInt(), SessionOwner.read(in), out);
             case CLOSE_SESSION, EXPIRE_SESSION -> sessionWrites.close(sessionId, attach, ++lastZxid, turn);
+            case DELETE_EPHEMERALS -> sessionWrites.deleteEphemerals(sessionId, attach, in, ++lastZxid, turn);
             case REAP_NODE -> {
                 String path = paths.read(in);
                 long pzxidSeen = in.readLong();

@@ -6,17 +6,17 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Set;
 import org.lockstep.state.Node;
 import org.lockstep.state.Turn;
 import org.lockstep.state.cache.Entry;
-import org.lockstep.state.sessions.Session;
 import org.lockstep.state.sessions.SessionListener;
 import org.lockstep.state.tree.NodeStore;
 import org.lockstep.state.tree.Tree;
 import org.lockstep.wire.Paths;
 
 /**
- * Deletes a session's ephemerals and then the session, in turns: there may be a hundred thousand. They go in the order of their
+ * Deletes ephemerals of a session that ends, in turns: there may be a hundred thousand. They go in the order of their
  * creation, the one order that every member has whatever its history; it is found by sorting short runs and merging them.
  */
 final class SessionEnd {
@@ -43,16 +43,16 @@ final class SessionEnd {
     private Node interruptedParent;
     private int deletedSiblings;
 
-    SessionEnd(Tree tree, Session session, long zxid, SessionListener listener) {
+    SessionEnd(Tree tree, long sessionId, Set<String> paths, long zxid, SessionListener listener) {
         this.tree = tree;
         this.store = tree.store;
-        this.sessionId = session.id;
+        this.sessionId = sessionId;
         this.zxid = zxid;
         this.listener = listener;
-        unsorted = session.takeEphemerals().iterator();
+        unsorted = paths.iterator();
     }
 
-    /** True when the session is gone. */
+    /** True when they are gone. */
     boolean goOn(Turn turn) {
         while (unsorted.hasNext()) {
             if (turn.isOver(sortRun())) {
@@ -64,7 +64,6 @@ final class SessionEnd {
                 return false;
             }
         }
-        store.removeSession(sessionId);
         return true;
     }
 

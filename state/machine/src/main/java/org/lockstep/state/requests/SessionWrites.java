@@ -1,6 +1,9 @@
 package org.lockstep.state.requests;
 
+import java.util.HashSet;
+import java.util.Set;
 import org.lockstep.state.Owner;
+import org.lockstep.state.SessionEndStep;
 import org.lockstep.state.Turn;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.sessions.Session;
@@ -20,6 +23,8 @@ public final class SessionWrites {
     private static final int HEARD_BYTES = Long.BYTES + Integer.BYTES;
     private static final int SILENCE_BYTES = HEARD_BYTES + Integer.BYTES;
     private static final int POSITION_BYTES = 2 * Long.BYTES;
+    /** If the server that ends a session in steps fails, the others expire the session at once, and so finish the work. */
+    private static final int ENDING_TIMEOUT_MILLIS = 1;
     private static final SessionListener NOBODY = sessionId -> { };
 
     private final Tree tree;
@@ -40,9 +45,13 @@ public final class SessionWrites {
         return listener;
     }
 
-    /** OK when the session is known and {@code attach} its current counter. */
+    /** OK when the session is alive and {@code attach} its current counter. */
     int check(long sessionId, int attach) {
         Session session = store.sessions.get(sessionId);
+        return session != null && session.isEnding() ? ErrorCode.SESSION_EXPIRED : checkAttach(session, attach);
+    }
+
+    private static int checkAttach(Session session, int attach) {
         if (session == null) {
             return ErrorCode.SESSION_EXPIRED;
         }
@@ -91,15 +100,46 @@ public final class SessionWrites {
 
     /** May come to {@link Turn#UNFINISHED}: then {@link #goOnClosing} is to follow. */
     int close(long sessionId, int attach, long zxid, Turn turn) {
-        int err = check(sessionId, attach);
+        Session session = store.sessions.get(sessionId);
+        int err = checkAttach(session, attach);
         if (err != ErrorCode.OK) {
             return err;
         }
-        ending = new SessionEnd(tree, store.sessions.get(sessionId), zxid, listener);
-        return goOnClosing(turn);
+        ending = new SessionEnd(tree, sessionId, session.takeEphemerals(), zxid, listener);
+        return goOnClosing(sessionId, turn);
     }
 
-    int goOnClosing(Turn turn) {
+    int goOnClosing(long sessionId, Turn turn) {
+        int outcome = goOnDeleting(turn);
+        if (outcome == ErrorCode.OK) {
+            store.removeSession(sessionId);
+        }
+        return outcome;
+    }
+
+    /**
+     * Deletes those of the listed paths that the session still owns. From the first such step on, the session can only be closed.
+     * May come to {@link Turn#UNFINISHED}: then {@link #goOnDeleting} is to follow.
+     */
+    int deleteEphemerals(long sessionId, int attach, JuteReader in, long zxid, Turn turn) throws MalformedRecordException {
+        Set<String> paths = new HashSet<>(SessionEndStep.readPaths(in));
+        Session session = store.sessions.get(sessionId);
+        int err = checkAttach(session, attach);
+        if (err != ErrorCode.OK) {
+            return err;
+        }
+        if (!session.isEnding()) {
+            session.owner = SessionOwner.ENDING;
+            session.timeoutMillis = ENDING_TIMEOUT_MILLIS;
+            store.sessionChanged(session);
+            listener.sessionEnding(sessionId);
+        }
+        paths.retainAll(session.ephemerals());
+        ending = new SessionEnd(tree, sessionId, paths, zxid, listener);
+        return goOnDeleting(turn);
+    }
+
+    int goOnDeleting(Turn turn) {
         if (!ending.goOn(turn)) {
             return Turn.UNFINISHED;
         }

@@ -7,8 +7,6 @@ import org.lockstep.state.HeapShare;
 
 /** A session: its timeout, how often it moved and where it is now, and the ephemerals that go with it. */
 public final class Session {
-    private static final long DELETION_BYTES = 104;
-
     public final long id;
     public int timeoutMillis;
     public int attach;
@@ -52,9 +50,13 @@ public final class Session {
         }
     }
 
-    /** What counts against the limit for one session. That includes memory for deleting all its ephemerals in one step. */
+    public boolean isEnding() {
+        return owner.equals(SessionOwner.ENDING);
+    }
+
+    /** What counts against the limit for one session. */
     public long ephemeralBytes() {
-        return ephemeralBytes + ephemerals.size() * DELETION_BYTES;
+        return ephemeralBytes;
     }
 
     /** Not to be changed by the caller. */

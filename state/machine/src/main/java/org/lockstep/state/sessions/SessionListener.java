@@ -6,6 +6,9 @@ public interface SessionListener {
     /** The session and its ephemerals are gone; their watches have fired. */
     void sessionClosed(long sessionId);
 
+    /** The session is about to lose its ephemerals in steps, so its client must not be served any more. */
+    default void sessionEnding(long sessionId) {}
+
     /** An ephemeral of a session that is being closed is gone. */
     default void ephemeralDeleted(long sessionId, String path) {}
 
