@@ -59,7 +59,8 @@ class FullBudgetsTest {
         servers.start();
         BulkSession bystander = connect(0, 1).get(0);
         for (int i = 0; i < FROZEN_WATCHERS; i++) {
-            connectFrozen().call(OpCode.ADD_WATCH, new AddWatchRequest("/busy", AddWatchMode.PERSISTENT_RECURSIVE.getMode()));
+            connectFrozen()
+                    .call(OpCode.ADD_WATCH, new AddWatchRequest("/busy", AddWatchMode.PERSISTENT_RECURSIVE.getMode()));
         }
 
         List<BulkSession> watchers = connect(0, CLIENTS);
@@ -83,7 +84,8 @@ class FullBudgetsTest {
         List<BulkSession> owners = connect(1, CLIENTS);
         batch = 0;
         // The first session gets half of them, too many to end in one step.
-        while (owners.get(batch % 2 == 0 ? 0 : batch % CLIENTS).createEphemerals(BulkSession.paths((long) batch * BATCH, BATCH))) {
+        while (owners.get(batch % 2 == 0 ? 0 : batch % CLIENTS)
+                .createEphemerals(BulkSession.paths((long) batch * BATCH, BATCH))) {
             batch++;
         }
         assertTrue(batch * BATCH > 2_500 * HEAP_MEGABYTES, batch + " batches of ephemerals");
@@ -139,9 +141,13 @@ class FullBudgetsTest {
     private void fillQueuesBehindStreams() throws IOException {
         for (int i = 0; i < 3; i++) {
             RawClient client = connectFrozen();
-            client.gather(OpCode.GET_CHILDREN, new JuteWriter().writeString("/zookeeper").writeBoolean(false));
+            client.gather(
+                    OpCode.GET_CHILDREN,
+                    new JuteWriter().writeString("/zookeeper").writeBoolean(false));
             for (int read = 0; read < 1000; read++) {
-                client.gather(OpCode.EXISTS, new JuteWriter().writeString("/" + "x".repeat(800)).writeBoolean(false));
+                client.gather(
+                        OpCode.EXISTS,
+                        new JuteWriter().writeString("/" + "x".repeat(800)).writeBoolean(false));
             }
             client.flush();
         }

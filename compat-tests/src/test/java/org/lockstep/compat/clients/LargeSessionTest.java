@@ -55,6 +55,7 @@ class LargeSessionTest {
 
     private static long ephemerals(ServerProcess server) throws IOException {
         assertTrue(server.isAlive(), server::logTail);
-        return Long.parseLong(FourLetterWord.monitor(server.host(), server.port(), BulkSession.TIMEOUT_MILLIS).get("zk_ephemerals_count"));
+        return Long.parseLong(FourLetterWord.monitor(server.host(), server.port(), BulkSession.TIMEOUT_MILLIS)
+                .get("zk_ephemerals_count"));
     }
 }

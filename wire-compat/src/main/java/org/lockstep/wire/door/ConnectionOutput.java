@@ -109,7 +109,8 @@ final class ConnectionOutput {
 
     /** Appends an event's frame, which has its length prefix. */
     void event(JuteWriter frame) {
-        reserve(frame.length(), held ? INITIAL_BYTES : INITIAL_EVENT_BYTES).writeBytes(frame.array(), 0, frame.length());
+        reserve(frame.length(), held ? INITIAL_BYTES : INITIAL_EVENT_BYTES)
+                .writeBytes(frame.array(), 0, frame.length());
         stats.sentCount++;
     }
 

@@ -53,9 +53,8 @@ public final class Admission {
         this.auditRefusal = auditRefusal;
         this.state = order.state();
         this.oneStepBytesMax = options.limits().oneStepBytesMax();
-        this.limits = state
-                .requestLimits(
-                        options.limits().maxAclEntries(), options.limits().keptPaths());
+        this.limits = state.requestLimits(
+                options.limits().maxAclEntries(), options.limits().keptPaths());
         this.largeRequests = new LargeRequests(options.throttles());
         this.throttle = new RequestThrottle(options.throttles(), tasks, clock);
         this.largeWrites = new LargeWrites(tasks);

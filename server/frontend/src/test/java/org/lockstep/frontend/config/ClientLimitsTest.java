@@ -20,7 +20,9 @@ class ClientLimitsTest {
     void belowFeatureLevelSixOnlyTheDefaultGivesASessionLessThanThreeQuarters() {
         long usual = ClientLimits.DEFAULTS.keptPaths().ofAllBytesMax();
         assertEquals(usual / 4, ClientLimits.DEFAULTS.oneStepBytesMax());
-        assertEquals(sessionLimit(usual + 1), ClientLimits.of(64, 1000, usual, usual + 1).oneStepBytesMax());
+        assertEquals(
+                sessionLimit(usual + 1),
+                ClientLimits.of(64, 1000, usual, usual + 1).oneStepBytesMax());
     }
 
     @Test

@@ -82,7 +82,12 @@ public final class RequestIntake implements RequestOrder {
         this.readers = readers;
         this.fatal = fatal;
         sessionEnds = new SessionEnds(
-                applier.state(), own, backlog::changedBytesMax, this::removalShareBytes, this::fetchWhileRunning, current::scheduleTurn);
+                applier.state(),
+                own,
+                backlog::changedBytesMax,
+                this::removalShareBytes,
+                this::fetchWhileRunning,
+                current::scheduleTurn);
     }
 
     private void fetchWhileRunning(Runnable fetch, Runnable done) {

@@ -20,8 +20,8 @@ import org.lockstep.wire.OpCode;
  * Paces the ends of sessions. Such a request is tiny, but can delete any number of ephemerals, and whatever follows it
  * in the log has to wait for that. So only a few are in flight. The others wait here, where other requests pass them.
  *
- * <p>No checkpoint can free memory within a request. A session that is too large for that therefore ends in steps: it is
- * first closed to its client, and then loses its ephemerals a few thousand at a time. On the main event loop.
+ * <p>No checkpoint can free memory within a request. A session that is too large for that therefore ends in steps: it
+ * is first closed to its client, and then loses its ephemerals a few thousand at a time. On the main event loop.
  */
 @NullMarked
 final class SessionEnds {
@@ -54,8 +54,13 @@ final class SessionEnds {
      * @param changedBytesMax the heap for changes that wait for a checkpoint
      * @param oneStepBytesMax the heap that a single request may take on top of that
      */
-    SessionEnds(StateMachine state, OwnBatches own, LongSupplier changedBytesMax, LongSupplier oneStepBytesMax,
-            FetchQueue.Readers readers, Runnable onSubmit) {
+    SessionEnds(
+            StateMachine state,
+            OwnBatches own,
+            LongSupplier changedBytesMax,
+            LongSupplier oneStepBytesMax,
+            FetchQueue.Readers readers,
+            Runnable onSubmit) {
         this.state = state;
         this.own = own;
         this.changedBytesMax = changedBytesMax;

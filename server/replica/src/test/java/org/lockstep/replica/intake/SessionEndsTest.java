@@ -40,10 +40,13 @@ class SessionEndsTest {
     private static final int LARGE = 7000;
 
     private final StateMachine state = new StateMachine(new EmptyBase(), StateOptions.DEFAULTS);
-    private final OwnBatches own = new OwnBatches(new ThreadLoop("unused", (what, cause) -> {}),
-            new EnsembleClock(System::nanoTime, System::currentTimeMillis), new ReplicaMetrics(new MetricRegistry()));
+    private final OwnBatches own = new OwnBatches(
+            new ThreadLoop("unused", (what, cause) -> {}),
+            new EnsembleClock(System::nanoTime, System::currentTimeMillis),
+            new ReplicaMetrics(new MetricRegistry()));
     private long changedBytesMax = 1 << 30;
-    private final SessionEnds ends = new SessionEnds(state, own, () -> changedBytesMax, () -> 3 << 20, (fetch, done) -> {}, () -> {});
+    private final SessionEnds ends =
+            new SessionEnds(state, own, () -> changedBytesMax, () -> 3 << 20, (fetch, done) -> {}, () -> {});
     private final List<Integer> results = new ArrayList<>();
 
     SessionEndsTest() {
@@ -113,7 +116,9 @@ class SessionEndsTest {
         open(2, 0);
         expire(1);
         applySlot();
-        assertEquals(ErrorCode.OK, call(OpCode.DELETE, 2, new JuteWriter().writeString("/1-0").writeInt(-1)));
+        assertEquals(
+                ErrorCode.OK,
+                call(OpCode.DELETE, 2, new JuteWriter().writeString("/1-0").writeInt(-1)));
         assertEquals(ErrorCode.OK, call(OpCode.CREATE, 2, ephemeral("/1-0")));
         applyAll();
         assertEquals(1, state.ephemeralCount());
@@ -166,7 +171,11 @@ class SessionEndsTest {
     }
 
     private static JuteWriter ephemeral(String path) {
-        return new JuteWriter().writeString(path).writeBuffer(null).writeAcls(OPEN).writeInt(EPHEMERAL);
+        return new JuteWriter()
+                .writeString(path)
+                .writeBuffer(null)
+                .writeAcls(OPEN)
+                .writeInt(EPHEMERAL);
     }
 
     private void expire(long session) {

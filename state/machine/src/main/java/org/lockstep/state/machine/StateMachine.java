@@ -675,11 +675,6 @@ public final class StateMachine {
         return watches.bytesOf(watcher);
     }
 
-    /** As {@link Watches#takeSmallestRefusal}. */
-    public long takeSmallestWatchRefusal() {
-        return watches.takeSmallestRefusal();
-    }
-
     /** As {@link Watches#excessBytes}. */
     public long excessWatchBytes() {
         return watches.excessBytes();
