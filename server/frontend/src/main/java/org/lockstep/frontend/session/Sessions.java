@@ -418,6 +418,14 @@ public final class Sessions implements SessionListener {
     }
 
     @Override
+    public void sessionEnding(long sessionId) {
+        Connection connection = connectionOf(sessionId);
+        if (connection != null && !connection.closesSession()) {
+            connection.closeAfterOutput();
+        }
+    }
+
+    @Override
     public void sessionClosed(long sessionId) {
         refused.forget(sessionId);
         LocalSession session = guarded.remove(sessionId);
@@ -645,6 +653,7 @@ public final class Sessions implements SessionListener {
                 expiry.add(session); // at the next look
             } else {
                 session.closing = true;
+                session.dismiss(); // the expiry may have to queue, and no reply may promise the client more time
                 Object address = session.wasConnectedHere() ? session.clientAddress : state.clientHost(session.id);
                 expire(session.id, session.attach, () -> // several members may ask, and only the first succeeds
                         LOG.info("Expiring session 0x{}: no contact for {} ms; its last address was {}", Long.toHexString(session.id),

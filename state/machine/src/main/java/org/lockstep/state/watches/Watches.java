@@ -46,7 +46,6 @@ public final class Watches {
     private LongSupplier ephemeralBytes = () -> 0;
     private long slotBytes;
     private long refusedCount;
-    private long smallestRefusedBytes = Long.MAX_VALUE;
     private boolean restoring;
     private long firing;
     private long steps;
@@ -114,7 +113,6 @@ public final class Watches {
         long cost = (modes == 0 ? unsharedBytes(watches) : 0) + (becomesRecursive ? PathPrefixes.costBytes(path) : 0);
         if (cost > 0 && !hasRoom(state, cost)) {
             refusedCount++;
-            smallestRefusedBytes = Math.min(smallestRefusedBytes, state.bytes + cost);
             return false;
         }
         state.bytes += cost;
@@ -165,13 +163,6 @@ public final class Watches {
     public long bytesOf(Watcher watcher) {
         WatcherState state = watchers.get(watcher);
         return state == null ? 0 : state.bytes;
-    }
-
-    /** The least {@link #bytesOf} that a connection was denied since the last call, or {@link Long#MAX_VALUE}. */
-    public long takeSmallestRefusal() {
-        long taken = smallestRefusedBytes;
-        smallestRefusedBytes = Long.MAX_VALUE;
-        return taken;
     }
 
     /** By how much the watches exceed their limit; 0 while those of closed connections are still being dropped. */
