@@ -25,7 +25,7 @@ public final class ScriptedReads {
     private long applied;
 
     public ScriptedReads(LongSupplier clock, Consumer<Runnable> marker) {
-        reads = new FreshReads(clock, false, now -> leased, marker, (opcode, body, offset, length) -> true);
+        reads = new FreshReads(clock, false, now -> leased, marker, (opcode, body, offset, length, mayEnd) -> true);
     }
 
     /** Makes this server a member of a view of two. */

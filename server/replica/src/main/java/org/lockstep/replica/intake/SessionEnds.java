@@ -21,14 +21,16 @@ import org.lockstep.wire.OpCode;
  * in the log has to wait for that. So only a few are in flight. The others wait here, where other requests pass them.
  *
  * <p>No checkpoint can free memory within a request. A session that is too large for that therefore ends in steps: it
- * is first closed to its client, and then loses its ephemerals a few thousand at a time. On the main event loop.
+ * is first closed to its client, and then loses its ephemerals a few hundred at a time. On the main event loop.
  */
 @NullMarked
 final class SessionEnds {
     /** About ten ephemerals. Such a session never waits, so that locks pass on promptly. */
     private static final long SMALL_BYTES = 8 << 10;
 
-    private static final long WINDOW_BYTES_MAX = 2 << 20;
+    /** About 600 ephemerals, which take a few milliseconds to delete. */
+    private static final long WINDOW_BYTES_MAX = 512 << 10;
+
     private static final int WINDOWS_PER_BUDGET = 8;
     /** The paths of an ephemeral and of its parent are each in the overlay and in the checkpoint. */
     private static final int PATH_COPIES = 4;

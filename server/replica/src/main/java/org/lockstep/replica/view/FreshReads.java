@@ -3,6 +3,7 @@ package org.lockstep.replica.view;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Order;
@@ -71,9 +72,9 @@ public final class FreshReads {
         }
     }
 
-    /** Says something of a read. */
+    /** As {@code StateMachine.hangsOnSessions}. */
     public interface ReadTest {
-        boolean test(int opcode, byte[] record, int offset, int length);
+        boolean test(int opcode, byte[] record, int offset, int length, LongPredicate mayEnd);
     }
 
     /** Of a read that waits for a marker instead of a place in a view. */
@@ -101,7 +102,8 @@ public final class FreshReads {
         }
 
         @Override
-        public void ephemerals() {
+        public void ephemerals(long sessionId) {
+            writes.touch(Long.hashCode(sessionId));
             writes.touchSome();
         }
     };
@@ -121,6 +123,7 @@ public final class FreshReads {
             awaited = Math.max(awaited, writes.last());
         }
     };
+    private final LongPredicate mayEnd = sessionId -> !writes.isApplied(writes.viewId(), writes.lastTouching(Long.hashCode(sessionId)));
     private List<Wait> waiting = new ArrayList<>();
     private List<Wait> looking = new ArrayList<>();
     private final Consumer<Runnable> marker;
@@ -161,7 +164,7 @@ public final class FreshReads {
     /** Reads that never wait. */
     public static FreshReads none() {
         return new FreshReads(() -> 0, true, now -> true, then -> { },
-                (opcode, record, offset, length) -> true);
+                (opcode, record, offset, length, mayEnd) -> true);
     }
 
     // ---- for those who serve clients
@@ -218,7 +221,7 @@ public final class FreshReads {
     private void awaitSessionEnds(int opcode, byte[] record, int offset, int length) {
         long lastEnd = writes.lastTouchingSome();
         if (!writes.isApplied(writes.viewId(), lastEnd)
-                && (!writes.isApplied(writes.viewId(), awaited) || hangsOnSessions.test(opcode, record, offset, length))) {
+                && (!writes.isApplied(writes.viewId(), awaited) || hangsOnSessions.test(opcode, record, offset, length, mayEnd))) {
             awaited = Math.max(awaited, lastEnd);
         }
     }

@@ -66,7 +66,7 @@ class SessionEndsTest {
 
         assertEquals(ErrorCode.OK, call(OpCode.ATTACH_SESSION, 12, handshake()));
         assertFalse(state.hasSession(11));
-        assertEquals(8 * 2000, state.ephemeralCount());
+        assertEquals(9 * 2000, state.ephemeralCount());
 
         while (own.hasNext()) {
             applySlot();

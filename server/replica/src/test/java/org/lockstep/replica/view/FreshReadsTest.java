@@ -28,8 +28,9 @@ class FreshReadsTest {
             List.of(new Voter(1, DISK)), ViewRecord.Origin.BOOTSTRAP, null, null);
 
     private final FreshReads reads = new FreshReads(System::nanoTime, false, now -> true, then -> { },
-            (opcode, record, offset, length) -> this.hangsOnSessions);
-    private boolean hangsOnSessions;
+            (opcode, record, offset, length, mayEnd) -> mayEnd.test(this.owner));
+    /** The session that owns every znode that is read. */
+    private long owner = 99;
 
     /** A server alone sends no rows, so it never tells anybody what it has secured. */
     @Test
@@ -147,7 +148,7 @@ class FreshReadsTest {
 
         assertEquals(FreshReads.NOTHING, awaitedFor("/old"));
         assertEquals(Order.of(1, 0), awaitedFor("/new"), "it may be an ephemeral of that session by then");
-        hangsOnSessions = true;
+        owner = 1;
         assertEquals(Order.of(1, 0), awaitedFor("/old"));
     }
 

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.lockstep.state.AclList;
 import org.lockstep.state.Checkpoint;
@@ -294,9 +295,9 @@ public final class StateMachine {
         return ordered.isHalfApplied() && reads.mayShow(ordered.lastZxid, opcode, peeked.wrap(record, offset, length));
     }
 
-    /** False only if the answer to this read stays the same whichever sessions end. */
-    public boolean hangsOnSessions(int opcode, byte[] record, int offset, int length) {
-        return reads.hangsOnSessions(opcode, peeked.wrap(record, offset, length));
+    /** False only if the answer to this read stays the same when the sessions end whose ids pass {@code mayEnd}. */
+    public boolean hangsOnSessions(int opcode, byte[] record, int offset, int length, LongPredicate mayEnd) {
+        return reads.hangsOnSessions(opcode, peeked.wrap(record, offset, length), mayEnd);
     }
 
     /** Whether this local request would take long now, and would not after {@link #prepare}. */

@@ -3,6 +3,7 @@ package org.lockstep.state.requests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.state.AclList;
@@ -219,10 +220,11 @@ public final class Reads {
     }
 
     /** As {@code StateMachine.hangsOnSessions}. */
-    public boolean hangsOnSessions(int opcode, JuteReader in) {
+    public boolean hangsOnSessions(int opcode, JuteReader in, LongPredicate mayEnd) {
         String path = ordinaryPath(opcode, in);
         Entry entry = path == null ? null : store.find(path);
-        return path == null || entry != null && (entry.node().childCount > 0 || Owner.isSession(entry.node().owner));
+        return path == null || entry != null && (entry.node().childCount > 0
+                || Owner.isSession(entry.node().owner) && mayEnd.test(entry.node().owner));
     }
 
     private int getData(String path, Identities identities, Watcher watcher, JuteWriter out, LargeReplies large) {

@@ -58,8 +58,8 @@ public final class TouchedPaths {
         /** Maybe every node. */
         void everything();
 
-        /** Maybe every ephemeral, and what hangs on one. */
-        default void ephemerals() {
+        /** Maybe every ephemeral of this session, and what hangs on one. */
+        default void ephemerals(long sessionId) {
             everything();
         }
     }
@@ -82,7 +82,7 @@ public final class TouchedPaths {
                     OpCode.SESSIONS_SILENT, OpCode.EVENTS_READ, OpCode.COMPARE_DIGEST, OpCode.DISK_ROOM -> { }
             case OpCode.REAP_NODE -> nodeAndParent(in, touched);
             case OpCode.MULTI -> ofMulti(in, touched);
-            case OpCode.CLOSE_SESSION, OpCode.EXPIRE_SESSION, OpCode.DELETE_EPHEMERALS -> touched.ephemerals();
+            case OpCode.CLOSE_SESSION, OpCode.EXPIRE_SESSION, OpCode.DELETE_EPHEMERALS -> touched.ephemerals(command.sessionId);
             case OpCode.RECONFIG, OpCode.MIGRATE, OpCode.CHANGE_MEMBERSHIP -> touched.everything();
             default -> {
                 write.read(opcode, in);

@@ -105,8 +105,10 @@ class TurnsTest {
         beginWithEphemerals(3000);
         assertEquals(List.of("/a", "/a/e1"), List.of("/a", "/a/e1", "/c", "/missing").stream().filter(path -> {
             byte[] body = Rig.body(out -> out.writeString(path).writeBoolean(false));
-            return cut.machine.hangsOnSessions(OpCode.EXISTS, body, 0, body.length);
+            return cut.machine.hangsOnSessions(OpCode.EXISTS, body, 0, body.length, session -> session == Rig.SESSION);
         }).toList());
+        byte[] read = Rig.body(out -> out.writeString("/a/e1").writeBoolean(false));
+        assertFalse(cut.machine.hangsOnSessions(OpCode.EXISTS, read, 0, read.length, session -> session != Rig.SESSION));
         both(rig -> rig.closeSession(Rig.SESSION));
         assertEquals(whole.dump(), cut.dump());
         assertTrue(breaks > 90, "breaks: " + breaks);
