@@ -62,9 +62,7 @@ public final class Fleets {
                 .withLogName(fault.word());
         int first = fault.killsServer() ? 1 : 0;
         survivors = service.servers().subList(first, servers);
-        bystanders = resources
-                .add(new Bystanders(service.addresses().subList(first, servers)))
-                .connect();
+        bystanders = resources.add(new Bystanders(service.addresses())).connect();
     }
 
     public static void measure(Contender contender) throws IOException {

@@ -79,7 +79,7 @@ final class WatcherFleet implements Closeable {
         return runUntil(deadlineNanos(), watcher -> watcher.isWatching() && !watcher.isAtFirstServer());
     }
 
-    /** Changes every znode, and returns how many watches have not fired in time. */
+    /** Changes every znode, and returns how many watches have not fired. Gives up if the events stop coming. */
     long fireAll(InetSocketAddress server) throws IOException {
         long deadlineNanos = deadlineNanos();
         try (BulkSession writer = new BulkSession(server)) {
@@ -87,6 +87,7 @@ final class WatcherFleet implements Closeable {
                 int to = Math.min(paths.size(), from + CHANGES_AT_ONCE);
                 List<String> part = paths.subList(from, to);
                 Background<?> changing = Background.run("changes", () -> writer.change(part));
+                deadlineNanos = deadlineNanos();
                 runUntil(deadlineNanos, watcher -> watcher.fired() >= to);
                 changing.join();
             }
