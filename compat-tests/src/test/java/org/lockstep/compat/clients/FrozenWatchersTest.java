@@ -34,8 +34,10 @@ import org.lockstep.wire.door.FreePorts;
 @Tag("slow")
 class FrozenWatchersTest {
     private static final int WATCHERS = 60;
+    private static final int LATER_WATCHERS = 40;
     private static final int TIMEOUT_MILLIS = 300_000;
     private static final String LONG_PATH = "/" + "x".repeat(15_000);
+    private static final String MEDIUM_PATH = "/" + "x".repeat(8300);
     private static final String SHORT_PATH = "/an-instance-of-a-service";
     private static final String OUTPUT = "lockstep_memory_output_bytes";
     private static final String DISCONNECTED = "lockstep_refused_unread_output_total";
@@ -88,7 +90,18 @@ class FrozenWatchersTest {
         while (metric(DISCONNECTED) < WATCHERS / 4 * 3) {
             change(LONG_PATH, 50);
         }
-        assertTrue(server.process.isAlive(), server.process::logTail);
+
+        // Buffers of another size must reuse the memory of the earlier ones.
+        writer.call(OpCode.CREATE, new CreateRequest(MEDIUM_PATH, null, OPEN_ACL_UNSAFE, 0));
+        for (int i = 0; i < LATER_WATCHERS; i++) {
+            watchEverything(sockets, port);
+        }
+        long disconnected = metric(DISCONNECTED);
+        while (metric(DISCONNECTED) < disconnected + LATER_WATCHERS / 4 * 3) {
+            change(MEDIUM_PATH, 80);
+        }
+        long pooled = metric(DIRECT) - directBefore;
+        assertTrue(pooled < 2.5 * limit, pooled + " bytes are in use for a budget of " + limit);
     }
 
     private void configure(ServerOptions options) {

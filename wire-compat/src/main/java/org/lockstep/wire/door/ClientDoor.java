@@ -154,7 +154,7 @@ public final class ClientDoor implements AutoCloseable {
 
     private Map<ChannelOption<?>, Object> socketOptions() {
         return Map.of(ChannelOption.TCP_NODELAY, true, ChannelOption.SO_KEEPALIVE, options.tcpKeepAlive(),
-                ChannelOption.MESSAGE_SIZE_ESTIMATOR, BufferSizes.ESTIMATOR,
+                ChannelOption.ALLOCATOR, ClientBuffers.POOL, ChannelOption.MESSAGE_SIZE_ESTIMATOR, BufferSizes.ESTIMATOR,
                 ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(WRITE_LOW_BYTES, WRITE_HIGH_BYTES));
     }
 
