@@ -56,8 +56,21 @@ public final class SnapshotBackup implements AutoCloseable {
             draft.sync();
             progress.begin("checking the snapshot", Files.size(draft.path()));
             SnapshotCheck contents = SnapshotCheck.of(draft.path(), progress::add);
-            draft.publish(fileIn(directory, contents));
+            Path file = fileIn(directory, contents);
+            if (holdsOtherData(file, contents)) {
+                throw new IOException(file + " has other data with the same zxid, from a clone or from before a"
+                        + " restore; it was kept. Use a separate directory for each ensemble");
+            }
+            draft.publish(file);
             return contents;
+        }
+    }
+
+    private static boolean holdsOtherData(Path file, SnapshotCheck contents) {
+        try {
+            return SnapshotCheck.of(file, bytes -> {}).digest() != contents.digest();
+        } catch (IOException missingOrDamaged) {
+            return false;
         }
     }
 

@@ -14,7 +14,7 @@ import org.lockstep.state.tree.NodeDigest;
  *
  * @param zxid of the last transaction in it
  */
-public record SnapshotCheck(long zxid, long nodeCount, long sessionCount) {
+public record SnapshotCheck(long zxid, long nodeCount, long sessionCount, long digest) {
     /** @throws IOException when it cannot be read, is not whole, or is not of one moment; the message does not name the file */
     public static SnapshotCheck of(Path file, LongConsumer progress) throws IOException {
         return of(SnapshotFile.open(file, progress));
@@ -111,7 +111,7 @@ public record SnapshotCheck(long zxid, long nodeCount, long sessionCount) {
             if (written.value() != sum) {
                 throw new IOException("digest mismatch: the snapshot is fuzzy (the tree changed while it was written)");
             }
-            return new SnapshotCheck(written.zxid(), nodeCount, sessionCount);
+            return new SnapshotCheck(written.zxid(), nodeCount, sessionCount, sum);
         }
     }
 }

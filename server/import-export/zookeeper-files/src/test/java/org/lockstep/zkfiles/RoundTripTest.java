@@ -178,7 +178,8 @@ class RoundTripTest {
         assertEquals(300, writer.write(out, SILENT));
         byte[] bytes = out.toByteArray();
         assertEquals(writer.length(), bytes.length);
-        assertEquals(new SnapshotCheck(LAST_ZXID, 300, 1), SnapshotCheck.of(new ByteArrayInputStream(bytes)));
+        SnapshotCheck found = SnapshotCheck.of(new ByteArrayInputStream(bytes));
+        assertEquals(new SnapshotCheck(LAST_ZXID, 300, 1, found.digest()), found);
         for (int i = 0; i < bytes.length; i += 1 + bytes.length / 500) {
             byte[] damaged = bytes.clone();
             damaged[i] ^= 4;

@@ -3,10 +3,13 @@ package org.lockstep.server.http;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,11 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.backup.ContinuousBackup;
+import org.lockstep.backup.SnapshotBackup;
 import org.lockstep.backup.SnapshotSource;
 import org.lockstep.server.EmbeddedAdmin;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.ensemble.EmbeddedEnsemble;
+import org.lockstep.zkfiles.SnapshotCheck;
+import org.lockstep.zkfiles.io.Progress;
 
 /** A continuous backup ends at a restored disk, and only there. */
 @Tag("slow")
@@ -85,6 +91,28 @@ class BackupHistoryTest implements Facts {
         fetchOnceAfter(() -> staleAccess = beforeRestart);
         assertTrue(logged(REFUSED), messages::toString);
         assertFalse(logged(GAP), messages::toString);
+    }
+
+    @Test
+    void aSnapshotDoesNotReplaceThatOfAnotherHistory() throws Exception {
+        startWithCopy(5);
+        SnapshotCheck lost = saveSnapshot();
+        assertEquals(lost, saveSnapshot());
+        restoreCopy();
+        Path file = SnapshotBackup.fileIn(directory, saveSnapshot());
+        Files.move(SnapshotBackup.fileIn(directory, lost), file, StandardCopyOption.REPLACE_EXISTING);
+
+        IOException refusal = assertThrows(IOException.class, this::saveSnapshot);
+        assertTrue(refusal.getMessage().contains("other data with the same zxid"), refusal::toString);
+        assertEquals(lost, SnapshotCheck.of(file, bytes -> {}));
+    }
+
+    private SnapshotCheck saveSnapshot() throws Exception {
+        // The last admin server may not have noticed yet that its download is over.
+        source = new SnapshotSource(EmbeddedAdmin.open(this), null, Duration.ofSeconds(120));
+        try (SnapshotBackup backup = SnapshotBackup.request(source, Long.MAX_VALUE, Progress.silent())) {
+            return backup.saveIn(directory);
+        }
     }
 
     private void startWithCopy(int featureLevel) throws Exception {
