@@ -62,6 +62,15 @@ systemctl start lockstep
 [[ -d /home/data/lockstep-3 ]]
 warns "Purging Debian's zookeeper package would delete dataLogDir"
 warns 'zookeeper service is still enabled'
+
+say an upgrade spares data in the private /tmp of an older unit
+use_data_dir /tmp/private
+printf '%s\n' '[Service]' ReadWritePaths= PrivateTmp=yes >/etc/systemd/system/lockstep.service.d/override.conf
+systemctl daemon-reload
+systemctl start lockstep
+create /private
+/var/lib/dpkg/info/lockstep.postinst configure 0.6.0 2>&1 | grep 'was not restarted'
+has private
 systemctl stop lockstep
 systemctl revert lockstep
 

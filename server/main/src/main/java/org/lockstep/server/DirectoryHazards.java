@@ -33,7 +33,7 @@ public final class DirectoryHazards {
         }
         if (Files.isExecutable(ENABLED_SERVICE)) {
             warnings.add("Debian's zookeeper service is still enabled, and can take the ports at the next boot. If this"
-                    + " server replaces it, run: systemctl disable --now zookeeper" + RECIPE);
+                    + " server replaces it, run: systemctl disable zookeeper" + RECIPE);
         }
         return warnings;
     }
