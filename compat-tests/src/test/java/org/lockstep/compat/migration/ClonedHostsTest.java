@@ -111,6 +111,20 @@ class ClonedHostsTest {
         Await.logged(copy.server(), "that server was found running at " + original.address());
         Await.until(copy.server(), () -> !copy.server().isServing());
         zkCli(original, "ls", "/").assertOk("[acknowledged, zookeeper]");
+
+        // ZooKeeper calls a server with a lower id back at its listed address, so such a copy never joins.
+        copy.server().kill();
+        Host first = lab.production.get(0);
+        Host copyOfFirst = lab.staging.get(0);
+        first.server().stop();
+        first.copyDiskTo(copyOfFirst);
+        LabHosts.list(List.of(copyOfFirst), lab.production);
+        copyOfFirst.options().set("quorumListenOnAllIPs", "true");
+        copyOfFirst.server().launch();
+        for (Host host : lab.production.subList(1, 3)) {
+            Await.logged(host.server(), "connects from another host than " + first.address());
+        }
+        assertFalse(copyOfFirst.server().log().contains("Connected to server"));
     }
 
     private void copyDisks() throws Exception {

@@ -26,9 +26,12 @@ final class AnnouncedAddress {
         if (claimed == null || remote == null || !HOST.matcher(claimed.host()).matches()) {
             return Optional.empty();
         }
-        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(claimed.host());
-        boolean isWildcard = literal != null && literal.isAnyLocalAddress();
-        String host = isWildcard ? remote.getHostAddress() : claimed.host();
+        String host = isWildcard(claimed) ? remote.getHostAddress() : claimed.host();
         return Optional.of(new PeerAddress(hello.member().serverId(), host, claimed.port()));
+    }
+
+    static boolean isWildcard(PeerAddress address) {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(address.host());
+        return literal != null && literal.isAnyLocalAddress();
     }
 }

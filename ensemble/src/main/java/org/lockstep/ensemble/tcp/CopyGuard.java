@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.tcp;
 
 import io.netty.channel.Channel;
+import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -54,6 +55,20 @@ final class CopyGuard {
                     "its zoo.cfg names no other server of this ensemble, so it seems to be a copy. Upgrade it, or"
                             + " correct its server.N lines"));
         }
+    }
+
+    /**
+     * Whether a process must be reached at its listed address, where nobody was found, although it claims that address
+     * from another host. As in ZooKeeper, a server with a higher id need not be, so that it works behind one-way NAT.
+     */
+    boolean needsCallback(Channel channel, Hello hello, PeerAddress listed, InetAddress vacantAt) {
+        PeerAddress claimed = hello.address();
+        return listed.serverId() < transport.self().serverId()
+                && !vacantAt.isLoopbackAddress()
+                && !vacantAt.isAnyLocalAddress()
+                && !vacantAt.equals(Sockets.remoteIp(channel))
+                && claimed != null
+                && (claimed.equals(listed) || AnnouncedAddress.isWildcard(claimed));
     }
 
     /** Two live processes claim one id. Finds out which of them listens at the listed address, and keeps that one. */

@@ -45,6 +45,7 @@ final class Dial {
     private boolean connected;
     private boolean helloSent;
     private boolean over;
+    private boolean vacant;
 
     /** @param attempt counts up: of several addresses of a name each attempt takes the next */
     Dial(TcpTransport transport, PeerAddress address, Hello.Kind kind, int attempt, Outcome outcome) {
@@ -143,6 +144,8 @@ final class Dial {
             } else if (done.isSuccess()) {
                 sayHello();
             } else {
+                // A name may still lead to a pod that is gone, so its silence proves nothing.
+                vacant = Sockets.reason(done.cause()).contains("refused") || NetUtil.createByteArrayFromIpAddressString(address.host()) != null;
                 fail(Sockets.reason(done.cause()));
             }
         });
@@ -166,6 +169,11 @@ final class Dial {
     /** The IP address that was dialed; null until the name has resolved. */
     InetAddress ip() {
         return dialed;
+    }
+
+    /** Whether it has failed because the server is not running at its address. */
+    boolean foundVacant() {
+        return vacant;
     }
 
     /** Whether the TCP connection is up. */

@@ -60,6 +60,8 @@ final class Peer implements Dial.Outcome {
     private Dial hintedDial;
     /** Where the last dial failed; null if the name did not resolve, or the server has connected since. */
     private InetAddress unreachableAt;
+    /** Where the last dial of the listed address found nobody; otherwise null. */
+    private InetAddress vacantAt;
     private Waiting waiting;
     private ScheduledFuture<?> retry;
     private int failures;
@@ -265,6 +267,7 @@ final class Peer implements Dial.Outcome {
     @Override
     public void onRefused(Refusal refusal, String text) {
         dial = null;
+        vacantAt = null;
         if (!refusal.isQuiet()) {
             transport.rareLog().warn("refused by " + serverId() + refusal, "Server " + serverId() + " at " + address
                     + " refused this server: " + text + refusal.advice());
@@ -276,6 +279,9 @@ final class Peer implements Dial.Outcome {
     @Override
     public void onFailed(String why) {
         unreachableAt = dial.ip();
+        if (address.equals(ordered)) {
+            vacantAt = dial.foundVacant() ? dial.ip() : null;
+        }
         dial = null;
         transport.rareLog().warn("unreachable " + serverId(), "Cannot reach server " + serverId() + " at " + address + ": " + why
                 + "; retrying");
@@ -290,6 +296,10 @@ final class Peer implements Dial.Outcome {
             makeWait(channel, reader, hello);
         } else if (dial != null && dial.isHelloSent() && transport.self().serverId() < serverId()) {
             HelloReader.refuse(channel, Refusal.NOT_NEEDED, "a connection in the other direction is being set up");
+        } else if (vacantAt != null && transport.copies().needsCallback(channel, hello, ordered, vacantAt)) {
+            transport.refuse(channel, Refusal.DUPLICATE_ID, "it claims to be server " + serverId() + ", but connects from another host than "
+                    + ordered + ". It can join once it answers there. If it is a copy, give it the server.N lines of its own ensemble");
+            dial();
         } else {
             accept(channel, reader, hello);
         }
@@ -376,6 +386,7 @@ final class Peer implements Dial.Outcome {
     private void begin(PeerConnection connection) {
         connection.setStarted();
         unreachableAt = null;
+        vacantAt = null;
         connectedAt = transport.nanoTime();
         lastIsDead = false;
         lastMember = connection.member();

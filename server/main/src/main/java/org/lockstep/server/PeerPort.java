@@ -138,12 +138,13 @@ final class PeerPort implements PeerNetwork, AutoCloseable {
     }
 
     /**
-     * A server that is configured with a wildcard host keeps it: the ensemble's list has the name that the others use.
+     * A server that listens on all addresses keeps its configured host. It announces that, which shows if it has moved.
      */
     private PeerAddress listenAddress(EnsembleServer own) {
         EnsembleServer line = configured.self();
         boolean wildcard = !line.addresses().isEmpty()
-                && WILDCARD.matcher(line.address().host()).matches();
+                && (configured.listenOnAllIps()
+                        || WILDCARD.matcher(line.address().host()).matches());
         return wildcard && line.address().quorumPort() == own.address().quorumPort()
                 ? line.peerAddress()
                 : own.peerAddress();

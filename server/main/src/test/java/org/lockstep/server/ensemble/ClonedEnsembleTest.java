@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.server.StartException;
 import org.lockstep.server.serving.TestClient;
 import org.lockstep.wire.OpCode;
@@ -70,18 +71,7 @@ class ClonedEnsembleTest {
     @Test
     void theListMayBeInAnotherKindOfFile() throws Exception {
         runOriginal();
-        for (int id = 1; id <= 3; id++) {
-            Path file = Files.write(
-                    Path.of(clone.configFile(id) + ".dynamic.100000000"),
-                    Stream.of(1, 2, 3)
-                            .map(each -> clone.line(each, "participant"))
-                            .toList());
-            clone.listing(id).with(id, "dynamicConfigFile", file.toString());
-        }
-        clone.form();
-        clone.await(
-                "the list is adopted",
-                () -> !Files.readString(clone.configFile(1)).contains("dynamic.100000000"));
+        adoptDynamicFiles(clone);
         assertServesByItself();
     }
 
@@ -107,10 +97,46 @@ class ClonedEnsembleTest {
         assertTrue(refusal.getMessage().contains("zkServer.sh recover"), refusal.getMessage());
     }
 
+    /** The clone's list is one that the original once had. */
+    @Test
+    void theOriginalsFormerHostsMayRunTheClone() throws Exception {
+        clone.form();
+        clone.reconfig(1, clone.line(3, "participant"), null);
+        clone.create(1, "/before");
+        clone.close();
+        adoptDynamicFiles(original);
+        watchOriginalPorts();
+
+        for (int id = 1; id <= 3; id++) {
+            DirectoryReplacement.deleteTree(clone.configFile(id).getParent());
+        }
+        clone.form();
+        assertServesByItself();
+    }
+
+    private static void adoptDynamicFiles(EmbeddedEnsemble ensemble) throws Exception {
+        List<String> lines =
+                Stream.of(1, 2, 3).map(id -> ensemble.line(id, "participant")).toList();
+        for (int id = 1; id <= 3; id++) {
+            Path file = Files.write(Path.of(ensemble.configFile(id) + ".dynamic.100000000"), lines);
+            ensemble.listing(id).with(id, "dynamicConfigFile", file.toString());
+        }
+        ensemble.form();
+        for (int id = 1; id <= 3; id++) {
+            Path zooCfg = ensemble.configFile(id);
+            ensemble.await(
+                    "the list is adopted", () -> !Files.readString(zooCfg).contains("dynamic.100000000"));
+        }
+    }
+
     private void runOriginal() throws Exception {
         original.form();
         original.reconfig(1, original.line(4, "observer"), null);
         original.create(1, "/before");
+        watchOriginalPorts();
+    }
+
+    private void watchOriginalPorts() throws Exception {
         original.close();
         for (int id = 1; id <= 4; id++) {
             ServerSocketChannel port = ServerSocketChannel.open();

@@ -98,6 +98,16 @@ class MovedServersTest {
         awaitShown(9, ensemble.line(5, "participant"));
     }
 
+    @Test
+    void anObserverThatSpellsTheVotersDifferentlyShowsTheMembership() throws Exception {
+        ensemble.reconfig(1, ensemble.line(9, "observer"), null);
+        for (int id = 1; id <= 3; id++) {
+            ensemble.with(9, "server." + id, ensemble.address(id).replace("127.0.0.1", "localhost"));
+        }
+        ensemble.with(9, "server.9", ensemble.address(9) + ":observer").start(9);
+        awaitShown(9, ensemble.line(3, "participant"));
+    }
+
     private void restartAllAt(IntFunction<String> addresses) throws Exception {
         List<String> moved = List.of(addresses.apply(1), addresses.apply(2), addresses.apply(3));
         ensemble.close();

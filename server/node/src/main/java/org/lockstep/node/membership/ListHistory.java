@@ -51,11 +51,13 @@ record ListHistory(@Nullable ConfiguredList initial, List<Entry> entries) {
     /** Whether this voter already had this list before the membership {@code version} was published. */
     boolean predates(int serverId, ConfiguredList list, long version) {
         Entry entry = find(serverId, list);
-        if (entry == null || entry.since() >= version || list.servers().isEmpty()) {
-            return false;
-        }
-        // A single line with a wildcard would match the same line on any host.
-        return list.servers().size() == 1 ? list.equals(entry.list()) : list.matches(entry.list());
+        // The entry for its other kind of file may show that the voter has left those hosts to a clone.
+        return entry != null
+                && entry.since() < version
+                && list.matches(entry.list())
+                && entries.stream()
+                        .filter(each -> each.serverId() == serverId)
+                        .allMatch(each -> TrustedAddresses.overlap(list, each.list()));
     }
 
     private @Nullable Entry find(int serverId, ConfiguredList list) {
@@ -82,10 +84,12 @@ record ListHistory(@Nullable ConfiguredList initial, List<Entry> entries) {
             boolean unchanged = known != null
                     && known.list().fileVersion() == list.fileVersion()
                     && known.list().matches(list);
-            if (voterIds.contains(id) && !unchanged) {
+            if (voterIds.contains(id) && moved && !TrustedAddresses.overlap(list, published)) {
+                next.removeIf(entry -> entry.serverId() == id);
+                next.add(new Entry(id, list, published.fileVersion()));
+            } else if (voterIds.contains(id) && !unchanged) {
                 next.remove(known);
-                boolean isMove = moved && !TrustedAddresses.overlap(list, published);
-                next.add(new Entry(id, list, isMove ? published.fileVersion() : dated(known, list, published)));
+                next.add(new Entry(id, list, dated(known, list, published)));
             }
         });
         next.sort(Comparator.comparingInt(Entry::serverId)

@@ -17,6 +17,7 @@ import org.lockstep.node.membership.ListSurvey.Verdict;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.view.EnsembleView;
 import org.lockstep.server.config.EnsembleConfig;
+import org.lockstep.server.config.EnsembleServer;
 import org.lockstep.server.config.ServerList;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.membership.Membership;
@@ -140,10 +141,11 @@ public final class MembershipKeeper {
     private void step() {
         ViewRecord decided = replica.status().decided();
         refresh();
-        if (moved && decided != null) {
-            announced
-                    .collect(decided.countedVoterIds())
-                    .forEach((id, list) -> trusted.considerVoter(id, list, current));
+        if (moved) {
+            trusted.considerPeers(
+                    announced.collect(
+                            current.servers().stream().map(EnsembleServer::id).toList()),
+                    current);
         }
         Membership now = refresh();
         if (view == null

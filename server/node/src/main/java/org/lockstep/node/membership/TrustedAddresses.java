@@ -1,8 +1,10 @@
 package org.lockstep.node.membership;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -25,7 +27,7 @@ import org.lockstep.state.membership.Membership;
  * <ul>
  *   <li>It has another server at a trusted address, or it replaces a trusted list.
  *   <li>The ensemble has recorded that zoo.cfg was the same before that list, so the file is merely out of date.
- *   <li>A voter that is configured for that list has connected, although zoo.cfg does not name it.
+ *   <li>Servers that belong to that list are connected: most voters, or one that zoo.cfg does not name.
  * </ul>
  *
  * <p>Used during the start, and then on the main event loop.
@@ -35,6 +37,7 @@ public final class TrustedAddresses implements PeerFilter {
     private final EnsembleConfig configured;
     private final Set<PeerAddress> trusted = new HashSet<>();
     private ListHistory history = ListHistory.EMPTY;
+    private long publishedVersion;
 
     public TrustedAddresses(EnsembleConfig configured) {
         this.configured = configured;
@@ -49,13 +52,14 @@ public final class TrustedAddresses implements PeerFilter {
     /** Considers the lists in the replicated state. */
     public void consider(Membership stored) {
         history = ListHistory.decode(stored.configuredLists());
+        publishedVersion = stored.publishedVersion();
         if (stored.version() == 0) {
             ConfiguredList initial = history.initial();
             addIfLinked(initial == null ? List.of() : addressesOf(initial.servers()));
             return;
         }
         List<PeerAddress> published = parse(stored.publishedText());
-        if (history.predates(configured.myId(), ConfiguredList.of(configured), stored.publishedVersion())) {
+        if (history.predates(configured.myId(), ConfiguredList.of(configured), publishedVersion)) {
             add(published);
         }
         addIfLinked(published);
@@ -73,17 +77,33 @@ public final class TrustedAddresses implements PeerFilter {
         }
     }
 
-    /** Considers {@code stored} again, now that this voter is connected and is configured with {@code announced}. */
-    void considerVoter(int serverId, ConfiguredList announced, ConfiguredList stored) {
-        if (configured.server(serverId) == null && overlap(announced, stored)) {
+    /**
+     * Considers {@code stored} again. A single voter that zoo.cfg names proves nothing: it may be a clone whose file
+     * has not been edited yet.
+     *
+     * @param announced the configured lists of the connected servers, by id
+     */
+    void considerPeers(Map<Integer, ConfiguredList> announced, ConfiguredList stored) {
+        List<Integer> witnesses = new ArrayList<>();
+        announced.forEach((id, list) -> {
+            boolean belongs = overlap(list, stored) || history.predates(id, list, publishedVersion);
+            if (belongs && id != configured.myId()) {
+                witnesses.add(id);
+            }
+        });
+        List<Integer> voterIds = stored.voterIds();
+        if (voterIds.stream().filter(witnesses::contains).count() > voterIds.size() / 2
+                || witnesses.stream().anyMatch(id -> configured.server(id) == null)) {
             add(addressesOf(stored.servers()));
         }
     }
 
     private boolean addIfLinked(List<PeerAddress> list) {
         // A server's own line, such as 0.0.0.0 or localhost, may suit a copy too. It counts only if it is all there is.
+        boolean ownLineCounts = list.size() == 1
+                || configured.isAlone() && configuredLine(configured.myId()).noneMatch(ServerList::hasWildcardHost);
         boolean linked = list.stream()
-                .filter(address -> address.serverId() != configured.myId() || configured.isAlone() || list.size() == 1)
+                .filter(address -> address.serverId() != configured.myId() || ownLineCounts)
                 .anyMatch(this::contains);
         if (linked) {
             add(list);
