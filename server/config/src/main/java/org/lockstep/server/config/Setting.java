@@ -46,7 +46,7 @@ public enum Setting {
         "Let a [takeover](migration.md) use ZooKeeper's logs without a snapshot, even if they begin in a later epoch"),
 
     DISK_RESERVE_BYTES(DATA, "diskReserveBytes", bytes(0, BYTES_MAX), "64m", AT_ONCE,
-        "With [less free space](operations.md#low-disk-space), requests that add data are rejected. Unless this is set,"
+        "With [less free space](operations.md#low-disk-space), a server steps out, or requests that add data are rejected. Unless this is set,"
             + " a volume under 1 GiB reserves a sixteenth of its size, at least 4 MiB. 0: stop when the disk is full"),
 
     CLIENT_PORT(CLIENTS, "clientPort", number(0, 65_535).in(FILE), "required", RESTART,
@@ -221,8 +221,8 @@ public enum Setting {
         "Expire a session whose replay cannot send all the events that it may have missed. After a crash, those include the ones of its"
             + " last session timeout"),
     EPHEMERAL_BYTES(MEMORY, "ephemeralBytes", bytes(1 << 16, BYTES_MAX), "37% of the heap", RESTART,
-        "Memory for the paths of ephemerals, containers, TTL nodes and quotas. One session may use 9% of the heap, or"
-            + " three quarters of a value below the default; otherwise it works like `watchBytes`"),
+        "Memory for the paths of ephemerals, containers, TTL nodes and quotas. One session may use three quarters;"
+            + " otherwise it works like `watchBytes`"),
 
     SKIP_ACL(RIGHTS, "skipACL", isYes(), "no", RESTART, "`yes` disables all ACL checks. Any other value, even `true`, means no"
         + ". [Replicated](operations.md#replicated-settings)"),

@@ -90,11 +90,13 @@ class SettingsFilesTest {
         | A path with recursive watches | Another 130 plus the path |
         | An ephemeral, container or TTL node | 90 plus the path |
 
-        The limit for one connection counts its watches as if it shared no path. The limit for one session counts about 100 bytes more
-        for each ephemeral, because they are all deleted in one step.
+        The limit for one connection counts its watches as if it shared no path.
+        Below feature level 6, even a [very large session](compatibility.md#very-large-sessions) ends in one step, which takes several times its memory.
+        Its limit then counts about 100 bytes more for each ephemeral, and is 9% of the heap unless you set `ephemeralBytes`.
 
         A create beyond a limit fails with BADARGUMENTS. A watch beyond a limit closes its connection, because Curator's caches would ignore an error.
-        The session survives, and the client retries, possibly at another server. If the connection with the most watches has over twice as many, it is closed to make room.
+        The client retries, possibly at another server, and [expires](compatibility.md#clients-that-are-refused-repeatedly) if it is refused for a whole session timeout.
+        Watches that a client restores after reconnecting may use half of the reserved sixteenth, and those that replace fired ones three quarters.
         A server also closes the connections with the most watches if ephemerals
         that other servers have admitted need their memory.
 
