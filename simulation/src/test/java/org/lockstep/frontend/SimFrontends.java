@@ -2,7 +2,10 @@ package org.lockstep.frontend;
 
 import com.codahale.metrics.MetricRegistry;
 import io.netty.channel.EventLoop;
+import org.lockstep.frontend.config.AuthRules;
+import org.lockstep.frontend.config.ClientLimits;
 import org.lockstep.frontend.config.FrontendOptions;
+import org.lockstep.frontend.config.ThrottleConfig;
 import org.lockstep.frontend.config.SessionPasswords;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.replica.disk.LostWrites;
@@ -13,18 +16,27 @@ import org.lockstep.replica.loop.MainLoop;
 public final class SimFrontends {
     public static final int TICK_MILLIS = 200;
     private static final int TIMEOUT_MILLIS_MIN = 2_000;
-    private static final int TIMEOUT_MILLIS_MAX = 4_000;
+    private static final int TIMEOUT_MILLIS_MAX = 30_000;
+    private static final int HANDSHAKE_MILLIS = 4_000;
+    private static final int SLOW_REQUEST_MILLIS = 1_000;
     private static final long BYTES_MAX = 1 << 20;
+
+    /** The memory for all clients' unread output, and for their watches. */
+    public record Budgets(long outputBytes, long watchBytes) {
+        public static final Budgets AMPLE = new Budgets(BYTES_MAX, 4 * BYTES_MAX);
+    }
 
     private SimFrontends() {}
 
     /** @param tight whether one read that waits is enough to have connections paused */
     public static Frontend open(int serverId, EventLoop loop, MainLoop clocks, RequestOrder order, LostWrites lostWrites,
-            boolean tight) {
+            boolean tight, Budgets budgets) {
+        ClientLimits limits = ClientLimits.of(64, 1000, budgets.watchBytes(), 4 * BYTES_MAX);
         FrontendOptions options = new FrontendOptions(serverId, TICK_MILLIS, TIMEOUT_MILLIS_MIN, TIMEOUT_MILLIS_MAX, 0, 0,
-                TIMEOUT_MILLIS_MAX, true, "SHA1", null, false);
+                HANDSHAKE_MILLIS, true, "SHA1", null, false, limits, AuthRules.NONE, 0, SLOW_REQUEST_MILLIS, SessionPasswords.ZOOKEEPERS,
+                ThrottleConfig.OFF);
         return new Frontend(loop, order, options, lostWrites, new MetricRegistry(),
-                new FrontendClock(clocks::nanoTime, clocks::timeMillis), BYTES_MAX, tight ? 1 : BYTES_MAX);
+                new FrontendClock(clocks::nanoTime, clocks::timeMillis), budgets.outputBytes(), tight ? 1 : BYTES_MAX);
     }
 
     /** When {@code frontend} believes that its last request has come. */

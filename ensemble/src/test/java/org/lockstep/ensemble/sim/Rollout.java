@@ -66,7 +66,7 @@ public final class Rollout {
     }
 
     /** Installs the other of the plan's two releases. It runs from the server's next start on. */
-    void switchRelease(int serverId) {
+    public void switchRelease(int serverId) {
         installed[serverId] = installed[serverId].equals(CURRENT) ? plan.start() : CURRENT;
     }
 

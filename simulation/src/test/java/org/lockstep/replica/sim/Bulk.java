@@ -51,7 +51,7 @@ final class Bulk implements BulkSender {
             fail("not connected");
             return;
         }
-        forth(() -> {
+        forth(head.length, () -> {
             receiving = network.end(to);
             receiving.tell(() -> {
                 receiver = receiving.listener().onBulk(from.self(), head, new Back());
@@ -66,12 +66,12 @@ final class Bulk implements BulkSender {
         });
     }
 
-    private void forth(Runnable arrival) {
-        network.carry(from.self().serverId(), to, arrival);
+    private void forth(int bytes, Runnable arrival) {
+        network.carry(from.self().serverId(), to, () -> bytes, arrival);
     }
 
     private void back(Runnable arrival) {
-        network.carry(to, from.self().serverId(), arrival);
+        network.carry(to, from.self().serverId(), () -> 0, arrival);
     }
 
     private void makeRoom(int chunks) {
@@ -126,7 +126,7 @@ final class Bulk implements BulkSender {
             throw new IllegalStateException("there is no room");
         }
         room--;
-        forth(() -> receiving.tell(() -> {
+        forth(chunk.length, () -> receiving.tell(() -> {
             if (!receiverDone) {
                 receiver.onChunk(chunk);
             }
@@ -135,7 +135,7 @@ final class Bulk implements BulkSender {
 
     @Override
     public void finish() {
-        forth(() -> receiving.tell(() -> {
+        forth(0, () -> receiving.tell(() -> {
             if (!receiverDone) {
                 receiverDone = true;
                 receiving.remove(this);
@@ -155,7 +155,7 @@ final class Bulk implements BulkSender {
     public void abort(String why) {
         senderDone = true;
         from.remove(this);
-        forth(() -> failReceiver(why));
+        forth(0, () -> failReceiver(why));
     }
 
     /** The receiver's way back. */

@@ -161,9 +161,11 @@ final class Checker {
 
     void pinged(long sessionId) {
         answeredAt.put(sessionId, simulation.world().now());
+        simulation.lifetimes().served(sessionId);
     }
 
     void silent(long sessionId) {
+        simulation.lifetimes().served(sessionId); // its last handshake or request may still renew it
         silent.add(sessionId);
     }
 

@@ -133,6 +133,10 @@ final class Client {
         return usesKeeperForm;
     }
 
+    boolean mayBeRefusedWatches() {
+        return simulation.config().hasFleet();
+    }
+
     boolean watches(String path) {
         return watched.containsKey(path);
     }
@@ -298,7 +302,9 @@ final class Client {
 
     private void send(int opcode, JuteWriter body, Answer answer) {
         sendOnce(opcode, body, (err, zxid, reply) -> {
-            answer.came(err, zxid, reply);
+            if (err != ErrorCode.SYSTEM_ERROR || !simulation.hasHadLowDisk()) {
+                answer.came(err, zxid, reply);
+            }
             ask();
         });
     }

@@ -5,6 +5,8 @@ import org.lockstep.frontend.SimFrontends;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
+import org.lockstep.wire.OpCode;
+import org.lockstep.wire.Perms;
 
 /** A simulated client's connection. It carries whole frames, in order and with random delays. */
 abstract class ClientLine {
@@ -15,6 +17,7 @@ abstract class ClientLine {
     static final int ADD_WATCH_XID = 1 << 30;
 
     private static final long DELAY_NANOS = 400_000;
+    private static final int EPHEMERAL = 1;
 
     SimSocket socket;
     long heardAt;
@@ -35,6 +38,12 @@ abstract class ClientLine {
 
     static JuteWriter request(int xid, int opcode) {
         return new JuteWriter().writeInt(xid).writeInt(opcode);
+    }
+
+    static JuteWriter createEphemeral(int xid, String path, int valueBytes) {
+        JuteWriter create = request(xid, OpCode.CREATE).writeString(path).writeBuffer(new byte[valueBytes]);
+        create.writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone");
+        return create.writeInt(EPHEMERAL);
     }
 
     abstract void receive(JuteReader frame) throws MalformedRecordException;

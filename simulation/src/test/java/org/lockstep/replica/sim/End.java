@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.lockstep.ensemble.codec.MessageCodec;
+import org.lockstep.ensemble.codec.WireWriter;
 import org.lockstep.ensemble.core.BulkSender;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
@@ -73,12 +75,18 @@ final class End implements Transport {
             if (!messages.isEmpty() && !closed) {
                 List<Message> sent = List.copyOf(messages);
                 messages.clear();
-                network.carry(self.serverId(), serverId, () -> {
+                network.carry(self.serverId(), serverId, () -> encodedBytes(sent), () -> {
                     End peer = network.end(serverId);
                     peer.tell(() -> sent.forEach(message -> peer.hear(self, message)));
                 });
             }
         });
+    }
+
+    private static int encodedBytes(List<Message> messages) {
+        WireWriter out = new WireWriter();
+        messages.forEach(message -> MessageCodec.encode(message, out));
+        return out.length() + messages.stream().map(MessageCodec::payload).mapToInt(bytes -> bytes == null ? 0 : bytes.length).sum();
     }
 
     @Override
@@ -117,7 +125,7 @@ final class End implements Transport {
         if (!network.areConnected(self.serverId(), serverId) || (self.serverId() + serverId) % 3 == 0) {
             return false;
         }
-        network.carry(self.serverId(), serverId, () -> {
+        network.carry(self.serverId(), serverId, () -> head.length + chunk.length, () -> {
             End peer = network.end(serverId);
             peer.tell(() -> Bulk.receiveShort(peer.listener, self, head, chunk));
         });

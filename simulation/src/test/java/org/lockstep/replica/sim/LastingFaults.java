@@ -111,16 +111,7 @@ final class LastingFaults {
             case PLANNED_STOP -> machine.stop(() -> {});
             case FREEZE -> machine.standStill(3600 * SECOND);
             case HUNG_DISK -> machine.disk().stick(true);
-            default -> isolate(machine.serverId());
-        }
-    }
-
-    private void isolate(int serverId) {
-        for (int other = 1; other <= voters; other++) {
-            if (other != serverId) {
-                simulation.network().cut(serverId, other);
-                simulation.network().cut(other, serverId);
-            }
+            default -> simulation.network().isolate(machine.serverId());
         }
     }
 

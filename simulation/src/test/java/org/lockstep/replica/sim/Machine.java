@@ -29,6 +29,9 @@ final class Machine {
     private long clockNanos;
     private long wallNanos;
     private long stateReadsHangUntil;
+    private long stateIsSlowUntil;
+    private FreeDisk freeDisk = FreeDisk.AMPLE;
+    private boolean hasHadLowDisk;
     private boolean dead;
     /** Pages whose flush has failed are at risk until the next view is installed, so the power often fails in between. */
     private boolean powerFailsSoon;
@@ -92,6 +95,19 @@ final class Machine {
         fsyncNanos = nanos;
     }
 
+    void setFreeDisk(FreeDisk value) {
+        freeDisk = value;
+        hasHadLowDisk |= value != FreeDisk.AMPLE;
+    }
+
+    FreeDisk freeDisk() {
+        return freeDisk;
+    }
+
+    boolean hasHadLowDisk() {
+        return hasHadLowDisk;
+    }
+
     long restartGraceNanos() {
         return restartGraceNanos;
     }
@@ -104,7 +120,12 @@ final class Machine {
     /** How long the next checkpoint takes. */
     long checkpointNanos() {
         boolean isSlow = config.hasBacklogs() && world.now() < config.calmNanos() && world.oneIn(4);
-        return isSlow ? world.random().nextLong(5 * World.SECOND) : diskNanos();
+        return isSlow ? slowStateFor(world.random().nextLong(5 * World.SECOND)) : diskNanos();
+    }
+
+    private long slowStateFor(long nanos) {
+        stateIsSlowUntil = Math.max(stateIsSlowUntil, world.now() + nanos);
+        return nanos;
     }
 
     /** How long the next fetch takes: sometimes longer than a view change, and rarely longer than a session lasts. */
@@ -113,12 +134,12 @@ final class Machine {
             return stateReadsHangUntil - world.now();
         }
         boolean isSlow = world.now() < config.calmNanos() && world.oneIn(15);
-        return isSlow ? world.random().nextLong((world.oneIn(20) ? 5 : 1) * World.SECOND) : diskNanos();
+        return isSlow ? slowStateFor(world.random().nextLong((world.oneIn(20) ? 5 : 1) * World.SECOND)) : diskNanos();
     }
 
     /** For so long no cache miss of the state is served. The log works as before. */
     void hangStateReads(long nanos) {
-        stateReadsHangUntil = world.now() + nanos;
+        stateReadsHangUntil = world.now() + slowStateFor(nanos);
     }
 
     /** The main loop has missed the cache. */
@@ -162,6 +183,12 @@ final class Machine {
 
     boolean isUp() {
         return process != null && !process.isDead();
+    }
+
+    /** Whether it serves, and neither its process nor its disks hold anything up. */
+    boolean isHealthy() {
+        boolean diskIsSlow = disk().isStuck() || fsyncNanos > 0 || diskNanos > config.flushNanos() || world.now() < stateIsSlowUntil;
+        return !diskIsSlow && process.isResponsive() && frontend != null && frontend.isServing();
     }
 
     SimProcess process() {

@@ -1,12 +1,17 @@
 package org.lockstep.replica.sim;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.sim.Rollout;
 
@@ -15,6 +20,10 @@ import org.lockstep.ensemble.sim.Rollout;
  * until it heals or the connection breaks, and with a connection all that is under way is lost.
  */
 final class Network {
+    /** The transport closes a connection on which nothing arrives for so long. */
+    private static final long SILENCE_NANOS = 2 * World.SECOND;
+    private static final int LOW_DISK_VERSION = 7;
+
     private final World world;
     private final Checker checker;
     private final Supplier<Rollout> rollout;
@@ -23,11 +32,15 @@ final class Network {
     private final boolean[][] connected;
     private final End[] ends;
     private final long[] distanceNanos;
+    private int faultyServer;
+    private LinkFault linkFault;
 
     /** One direction of a pair. */
     private static final class Way {
         long epoch;
         long lastArrival;
+        /** Until when a {@link LinkFault} holds up the present connection. */
+        long delayedUntil;
         boolean cut;
         boolean isForGood;
         final List<Runnable> held = new ArrayList<>();
@@ -97,7 +110,18 @@ final class Network {
 
     /** What arrives when {@code message} is sent between these servers; null for nothing. */
     Message translate(int from, int to, Message message) {
+        if (message instanceof Message.Settings sent && !knowsLowDiskPolicy(from)) {
+            Map<String, String> details = new TreeMap<>(sent.settings().details());
+            details.keySet().removeAll(List.of("space", "stateSize"));
+            ServerSettings older = new ServerSettings(sent.settings().wanted(), sent.settings().activation(), details);
+            return rollout.get().translate(from, to, new Message.Settings(older));
+        }
         return rollout.get().translate(from, to, message);
+    }
+
+    /** Releases up to 0.6.0 neither announce their free space nor step out. */
+    boolean knowsLowDiskPolicy(int serverId) {
+        return rollout.get().versionBetween(serverId, serverId) >= LOW_DISK_VERSION;
     }
 
     boolean areConnected(int a, int b) {
@@ -117,7 +141,7 @@ final class Network {
     }
 
     /** Has {@code arrival} run at the other side, unless the connection breaks before. */
-    void carry(int from, int to, Runnable arrival) {
+    void carry(int from, int to, IntSupplier bytes, Runnable arrival) {
         Way way = ways[from][to];
         if (!connected[from][to]) {
             return;
@@ -128,11 +152,34 @@ final class Network {
         }
         way.lastArrival = Math.max(way.lastArrival + 1, world.now() + delay.getAsLong() + distanceNanos[from] + distanceNanos[to]);
         long epoch = way.epoch;
-        world.at(way.lastArrival, () -> {
+        if (linkFault != null && (from == faultyServer || to == faultyServer)) {
+            holdUp(from, to, linkFault.delayNanos(bytes.getAsInt(), from == faultyServer));
+        }
+        world.at(Math.max(way.lastArrival, way.delayedUntil), () -> {
             if (way.epoch == epoch) {
                 arrival.run();
             }
         });
+    }
+
+    private void holdUp(int from, int to, long nanos) {
+        Way way = ways[from][to];
+        long closesAt = Math.max(world.now(), way.delayedUntil) + SILENCE_NANOS;
+        way.delayedUntil = Math.max(way.delayedUntil, way.lastArrival + nanos);
+        long epoch = way.epoch;
+        if (way.delayedUntil > closesAt) {
+            world.at(closesAt, () -> {
+                if (way.epoch == epoch) {
+                    breakLink(from, to);
+                }
+            });
+        }
+    }
+
+    /** Only one server has a bad link at a time. Null repairs it. */
+    void setLinkFault(int serverId, LinkFault fault) {
+        faultyServer = serverId;
+        linkFault = fault;
     }
 
     /** Everything to and from that server takes this much longer. */
@@ -154,6 +201,7 @@ final class Network {
         connected[b][a] = false;
         for (Way way : new Way[] {ways[a][b], ways[b][a]}) {
             way.epoch++;
+            way.delayedUntil = 0;
             way.held.clear();
         }
         for (int[] pair : new int[][] {{a, b}, {b, a}}) {
@@ -182,8 +230,21 @@ final class Network {
         ends[id] = null;
     }
 
+    boolean isHealthy() {
+        return Arrays.stream(ways).flatMap(Arrays::stream).noneMatch(way -> way.cut || way.delayedUntil > world.now());
+    }
+
     void cut(int from, int to) {
         ways[from][to].cut = true;
+    }
+
+    void isolate(int serverId) {
+        for (int other = 1; other < ends.length; other++) {
+            if (other != serverId) {
+                cut(serverId, other);
+                cut(other, serverId);
+            }
+        }
     }
 
     void cutForGood(int a, int b) {
@@ -212,6 +273,6 @@ final class Network {
         }
         List<Runnable> held = List.copyOf(ways[a][b].held);
         ways[a][b].held.clear();
-        held.forEach(arrival -> carry(a, b, arrival));
+        held.forEach(arrival -> carry(a, b, () -> 0, arrival));
     }
 }

@@ -2,6 +2,7 @@ package org.lockstep.replica.sim;
 
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.lockstep.frontend.SimFrontends.Budgets;
 import org.lockstep.replica.apply.DeadlyRequests;
 import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.replica.loop.FatalHandler;
@@ -9,7 +10,8 @@ import org.lockstep.replica.settings.ReplicaOptions;
 
 /** The parts of a machine that a script can replace. Random runs keep the defaults. */
 final class Overrides {
-    // These three take effect at the next start.
+    // These four take effect at the next start.
+    Budgets budgets = Budgets.AMPLE;
     UnaryOperator<ReplicaOptions> options = UnaryOperator.identity();
     UnaryOperator<CheckpointStore> store = UnaryOperator.identity();
     Supplier<DeadlyRequests> poisonRequests = DeadlyRequests::inMemory;

@@ -7,10 +7,8 @@ import static org.lockstep.replica.sim.World.SECOND;
 
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
-import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
-import org.lockstep.wire.Perms;
 
 /**
  * An instance of a service, which creates an ephemeral znode in each new session and keeps updating it. Like all real
@@ -22,7 +20,6 @@ final class RegisteredClient {
 
     private static final int CREATE_XID = ClientLine.ADD_WATCH_XID;
     private static final int SET_XID = CREATE_XID + 1;
-    private static final int EPHEMERAL = 1;
 
     private final World world;
     private final Balancer balancer;
@@ -110,10 +107,7 @@ final class RegisteredClient {
         disconnectedAt = Long.MAX_VALUE;
         if (sessionId == 0) {
             sessionId = in.readLong();
-            JuteWriter create =
-                    request(CREATE_XID, OpCode.CREATE).writeString(path).writeBuffer(new byte[0]);
-            create.writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone");
-            line.send(create.writeInt(EPHEMERAL));
+            line.send(ClientLine.createEphemeral(CREATE_XID, path, 0));
         }
     }
 

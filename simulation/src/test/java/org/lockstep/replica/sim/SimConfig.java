@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.settings.ReplicaOptions;
@@ -33,6 +34,10 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
     static final long FIRST_MEMBERSHIP_SEED = 130_000_000;
     /** From this seed on, for ten million more, clients also send ClickHouse Keeper's requests. */
     static final long FIRST_KEEPER_SEED = 140_000_000;
+    /** From this seed on, for ten million more, a {@link Fleet} exhausts the servers' budgets. */
+    static final long FIRST_FLEET_SEED = 150_000_000;
+    /** From this seed on, for ten million more, servers also have an {@link Illness}. */
+    static final long FIRST_ILLNESS_SEED = 160_000_000;
 
     private static final long MILLI = World.MILLI;
 
@@ -90,6 +95,12 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
         return scriptedWithSeed(seed, voters, observers, policy, clients, thinkNanos);
     }
 
+    /** A scripted run without clients, whose timeouts are those of a real server. */
+    static SimConfig withDefaultTimeouts(long number, int voters, int observers, FsyncPolicy policy) {
+        return LongStream.iterate(100 * number, next -> next + 1).mapToObj(next -> scripted(next, voters, observers, policy, 0, World.SECOND))
+                .filter(config -> Timeouts.of(config).equals(Timeouts.DEFAULTS)).findFirst().orElseThrow();
+    }
+
     static SimConfig scriptedWithSeed(long seed, int voters, int observers, FsyncPolicy policy, int clients, long thinkNanos) {
         return new SimConfig(seed, voters, observers, policy, List.of(), World.SECOND, 0, 0, 2 * MILLI, MILLI / 2, thinkNanos, clients, 2,
                 1 << 20, ReplicaOptions.ZXIDS_PER_VIEW, 1, 16, voters, Lasting.NOTHING, 0);
@@ -109,6 +120,14 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
 
     boolean hasKeeperRequests() {
         return seed >= FIRST_KEEPER_SEED && seed < FIRST_KEEPER_SEED + 10_000_000;
+    }
+
+    boolean hasFleet() {
+        return seed >= FIRST_FLEET_SEED && seed < FIRST_FLEET_SEED + 10_000_000;
+    }
+
+    boolean hasIllnesses() {
+        return seed >= FIRST_ILLNESS_SEED && seed < FIRST_ILLNESS_SEED + 10_000_000;
     }
 
     boolean hasStandby() {

@@ -8,6 +8,8 @@ import io.netty.channel.DefaultChannelPromise;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.netty.util.concurrent.Ticker;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 /** A simulated process as Netty sees it. Timers end with the process and no sooner, so they have no futures. */
@@ -33,6 +35,12 @@ final class SimEventLoop extends AbstractEventLoop implements Ticker {
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
         world.after(unit.toNanos(delay), () -> execute(task));
         return NO_FUTURE;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
+        return (ScheduledFuture<V>) schedule(new FutureTask<>(task), delay, unit);
     }
 
     @Override

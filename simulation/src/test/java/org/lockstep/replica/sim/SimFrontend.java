@@ -22,6 +22,8 @@ final class SimFrontend {
     private static final int TIGHT_SEEDS = 3;
 
     private static final int DRAIN_MILLIS = 3_000;
+    /** One connection's largest buffer, together with the one that it has outgrown. */
+    private static final int GROWING_BUFFER_BYTES = 384 << 10;
 
     private final World world;
     private final SimProcess process;
@@ -32,6 +34,7 @@ final class SimFrontend {
     private final SimDoor door;
     private final ViewListener viewListener;
     private final List<WireLine> lines = new ArrayList<>();
+    private final List<Runnable> deathListeners = new ArrayList<>();
     private boolean isMember;
 
     SimFrontend(Simulation simulation, Machine machine, SimProcess process, Backend backend) {
@@ -41,8 +44,14 @@ final class SimFrontend {
         this.loop = new SimEventLoop(world, process);
         this.order = new CheckedOrder(simulation, machine, backend.replica(), lostWrites);
         this.frontend = SimFrontends.open(machine.serverId(), loop, process, Proxies.of(RequestOrder.class, order), lostWrites,
-                simulation.config().seed() % TIGHT_SEEDS == 0);
+                simulation.config().seed() % TIGHT_SEEDS == 0, machine.overrides.budgets);
         frontend.setOutages(backend.replica().status().outages());
+        if (simulation.network().knowsLowDiskPolicy(machine.serverId())) {
+            backend.replica().lowDisk().connect(() -> machine.freeDisk().space, frontend::isOtherDiskLow, frontend::diskLevelChanged);
+            frontend.setDiskLevel(backend.replica().lowDisk()::level);
+        } else {
+            frontend.setDiskLevel(() -> machine.freeDisk().space.level());
+        }
         this.door = new SimDoor(loop, Proxies.of(Reception.class, this::receive));
         if (backend.reconfig() != null) {
             frontend.offerReconfig(backend.reconfig());
@@ -114,7 +123,7 @@ final class SimFrontend {
     }
 
     private void register(SimSocket socket) {
-        socket.pipeline().addLast(door.newConnection());
+        door.accept(socket);
         process.execute(() -> loop.register(socket));
     }
 
@@ -131,7 +140,28 @@ final class SimFrontend {
         return lostWrites;
     }
 
+    boolean refusesGrowth() {
+        return frontend.isDiskLow();
+    }
+
+    long refusals(Refusal reason) {
+        return frontend.refusals().count(reason);
+    }
+
+    /** Holds the output budget against the capacity of the buffers. */
+    void checkMemory() {
+        long budgetBytes = process.machine().overrides.budgets.outputBytes();
+        long peakBytes = process.buffers().peakBytes();
+        SimulationFailure.require(peakBytes <= budgetBytes + GROWING_BUFFER_BYTES, "the buffers of server %d take %d bytes, and its budget is %d",
+                process.machine().serverId(), peakBytes, budgetBytes);
+    }
+
+    void onDeath(Runnable listener) {
+        deathListeners.add(listener);
+    }
+
     void die() {
+        deathListeners.forEach(Runnable::run);
         world.after(world.some(300 * World.MILLI), () -> lines.forEach(WireLine::broken));
     }
 

@@ -22,6 +22,7 @@ final class SimProcess implements MainLoop {
     private final FatalHandler fatal;
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final ArrayDeque<Long> fetchStarts = new ArrayDeque<>();
+    private final HeapBuffers buffers = new HeapBuffers();
     private boolean hadLongFetch;
     private boolean awake;
     private boolean running;
@@ -35,6 +36,11 @@ final class SimProcess implements MainLoop {
         this.world = world;
         this.machine = machine;
         this.fatal = fatal;
+    }
+
+    /** What its client connections allocate from. */
+    HeapBuffers buffers() {
+        return buffers;
     }
 
     boolean isDead() {
@@ -95,7 +101,8 @@ final class SimProcess implements MainLoop {
     /** One round of the loop: the tasks that were there when it began. */
     private void round() {
         awake = false;
-        if (dead || world.now() < standsStillUntil) {
+        // Before freeAt, the loop's clock would run backwards.
+        if (dead || world.now() < Math.max(standsStillUntil, freeAt)) {
             wake();
             return;
         }

@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.ServerSettings.Activation;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -54,6 +56,12 @@ final class SimSettings {
     /** Makes a script stay at the first level of that seed, but never at level 1. Other scripts run the newest. */
     void stayAtLevelOf(long seed) {
         follow(LevelPlan.ofSeed(seed).atLeast(SharedSettings.LEVEL_REPLICATED).withoutUpgrade());
+    }
+
+    /** Makes a script stay in the middle of an upgrade. */
+    void keepLastReleaseOn(IntPredicate isOld) {
+        follow(LevelPlan.upgradeFrom(1));
+        IntStream.rangeClosed(1, config.servers()).filter(isOld.negate()).forEach(rollout::switchRelease);
     }
 
     Rollout rollout() {

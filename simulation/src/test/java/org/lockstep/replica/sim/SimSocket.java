@@ -22,19 +22,32 @@ class SimSocket extends AbstractChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
     private static final SocketAddress ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2181);
 
-    private final ChannelConfig config = new DefaultChannelConfig(this).setAllocator(new HeapBuffers());
-    private final ByteBuf unread = config.getAllocator().heapBuffer();
+    private final ChannelConfig config = new DefaultChannelConfig(this);
+    private final ByteBuf unread = new HeapBuffers().heapBuffer();
     private final SimProcess process;
     private final Consumer<byte[]> written;
     private final Runnable closed;
     private boolean open = true;
     private boolean ended;
+    private long roomBytes = Long.MAX_VALUE;
 
     SimSocket(SimProcess process, Consumer<byte[]> written, Runnable closed) {
         super(null);
         this.process = process;
         this.written = written;
         this.closed = closed;
+        config.setAllocator(process.buffers());
+    }
+
+    /** The client has stopped reading, so the socket takes only about this much more. */
+    void fillAfter(long bytes) {
+        roomBytes = bytes;
+    }
+
+    /** The client reads again. */
+    void drain() {
+        roomBytes = Long.MAX_VALUE;
+        process.execute(unsafe()::flush);
     }
 
     /** All that has come by the time the loop looks is one burst. */
@@ -83,7 +96,8 @@ class SimSocket extends AbstractChannel {
 
     @Override
     protected void doWrite(ChannelOutboundBuffer output) {
-        while (output.current() instanceof ByteBuf bytes) {
+        while (roomBytes > 0 && output.current() instanceof ByteBuf bytes) {
+            roomBytes -= bytes.readableBytes();
             if (!process.isDead()) {
                 written.accept(ByteBufUtil.getBytes(bytes));
             }

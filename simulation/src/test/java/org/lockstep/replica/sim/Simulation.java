@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -31,6 +32,7 @@ final class Simulation {
     private final SubtreeLoad subtrees;
     private final Machine[] machines;
     private final List<Client> clients = new ArrayList<>();
+    private final SessionLifetimes lifetimes = new SessionLifetimes(this);
     private long demotions;
     private boolean coldCaches;
     private boolean hasRestoredDisks;
@@ -88,6 +90,10 @@ final class Simulation {
 
     Checker checker() {
         return checker;
+    }
+
+    SessionLifetimes lifetimes() {
+        return lifetimes;
     }
 
     Histories histories() {
@@ -161,6 +167,10 @@ final class Simulation {
         }
     }
 
+    boolean hasHadLowDisk() {
+        return Arrays.stream(machines).skip(1).anyMatch(Machine::hasHadLowDisk);
+    }
+
     boolean usesRealLog() {
         return realLog;
     }
@@ -172,9 +182,22 @@ final class Simulation {
         for (int i = 0; i < config.clients(); i++) {
             addClient();
         }
+        checkPeriodically();
+    }
+
+    private void checkPeriodically() {
+        lifetimes.sample();
+        Arrays.stream(machines).skip(1).map(Machine::frontend).filter(Objects::nonNull).forEach(SimFrontend::checkMemory);
+        world.after(SessionLifetimes.SAMPLE_NANOS, this::checkPeriodically);
     }
 
     private Result runAll() {
+        if (config.hasFleet()) {
+            Fleet.start(this);
+        }
+        if (config.hasIllnesses()) {
+            Illness.schedule(this);
+        }
         wallClocks.start();
         begin();
         nemesis.start();

@@ -10,6 +10,8 @@ record Timeouts(long heartbeatNanos, long failureNanos, long slowNanos, long pat
     /** The seeds from here on draw their timeouts. */
     static final long FIRST_DRAWN_SEED = 200_000_000;
 
+    static final Timeouts DEFAULTS = new Timeouts(50 * MILLI, 1000 * MILLI, 5000 * MILLI, 500 * MILLI, LagOptions.AUTO);
+
     static Timeouts of(SimConfig config) {
         if (config.seed() >= FIRST_DRAWN_SEED) {
             return drawn(new SplittableRandom(~config.seed()));
@@ -21,7 +23,7 @@ record Timeouts(long heartbeatNanos, long failureNanos, long slowNanos, long pat
     /** Half of the runs use the server's defaults. */
     private static Timeouts drawn(SplittableRandom random) {
         if (random.nextBoolean()) {
-            return new Timeouts(50 * MILLI, 1000 * MILLI, 5000 * MILLI, 500 * MILLI, LagOptions.AUTO);
+            return DEFAULTS;
         }
         long failureNanos = logUniform(random, 400 * MILLI, 10_000 * MILLI);
         long heartbeatNanos = logUniform(random, 25 * MILLI, failureNanos / 8);

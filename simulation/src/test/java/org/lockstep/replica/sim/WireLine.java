@@ -161,6 +161,8 @@ final class WireLine {
         if (xid == EVENT_XID) {
             in.readLong(); // type and state
             client.onEvent(in.readString(), zxid);
+        } else if (xid == WATCHES_XID && err == ErrorCode.BAD_ARGUMENTS && client.mayBeRefusedWatches()) {
+            client.heard(); // the server closes the connection
         } else if (xid == PING_XID || xid == WATCHES_XID) {
             SimulationFailure.require(err == ErrorCode.OK, "%s: request %d fails with %d", client, xid, err);
             client.pinged();

@@ -1,5 +1,6 @@
 package org.lockstep.wire.door;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
@@ -19,6 +20,11 @@ public final class SimDoor {
         this.budget = new InputBudget(loop, BYTES_MAX);
         this.slices = new TimeSlices(loop);
         this.reception = reception;
+    }
+
+    public void accept(Channel socket) {
+        socket.config().setMessageSizeEstimator(BufferSizes.ESTIMATOR);
+        socket.pipeline().addLast(newConnection());
     }
 
     public ChannelHandler newConnection() {

@@ -1,0 +1,121 @@
+package org.lockstep.replica.sim;
+
+import static org.lockstep.replica.sim.SimulationFailure.require;
+import static org.lockstep.replica.sim.World.MILLI;
+import static org.lockstep.replica.sim.World.SECOND;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.state.machine.StateMachine;
+import org.lockstep.state.sessions.SessionOwner;
+
+/**
+ * Checks in every run that a session is served or ends. It adds up the time in which the ensemble works and a session
+ * gets no reply, whether its client is dead or is turned away. That sum must not exceed the session's timeout.
+ *
+ * <p>An outage stops the count, and may leave the client some time to reconnect, once. The count restarts only at a
+ * failover, when no process is left that has timed the session throughout.
+ */
+final class SessionLifetimes {
+    static final long SAMPLE_NANOS = 50 * MILLI;
+    /** Ticks, reports from outside the view, and the writes of an expiry. */
+    private static final long SLACK_NANOS = 2 * SECOND;
+
+    private static final long RECONNECT_NANOS = 10 * SECOND;
+
+    private static final class Unserved {
+        long nanos;
+        long timeoutNanos;
+        boolean hadOutage;
+        final Set<MemberId> timers = new HashSet<>();
+    }
+
+    private final Simulation simulation;
+    private final Map<Long, Unserved> sessions = new TreeMap<>();
+    private long viewId;
+
+    SessionLifetimes(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    /** A ping or a request was answered. A handshake or a partial restore of watches does not count. */
+    void served(long sessionId) {
+        sessions.put(sessionId, new Unserved());
+    }
+
+    /** To be called every {@link #SAMPLE_NANOS}. */
+    void sample() {
+        ViewRecord view = workingView();
+        if (view == null) {
+            sessions.values().forEach(session -> session.hadOutage = true);
+            return;
+        }
+        StateMachine state =
+                simulation.machine(view.members().get(0).serverId()).state();
+        sessions.keySet().removeIf(id -> !state.hasSession(id));
+        sessions.forEach((id, session) -> {
+            followTimers(session, timersOf(state.sessionOwner(id), view), view.viewId() - viewId);
+            // The state shortens the timeout of a session that has begun to end.
+            session.timeoutNanos = Math.max(session.timeoutNanos, state.sessionTimeoutMillis(id) * MILLI);
+            count(id, session);
+        });
+        viewId = view.viewId();
+    }
+
+    private static void followTimers(Unserved session, List<MemberId> timers, long viewChanges) {
+        session.timers.retainAll(timers);
+        // A view that was never sampled may have had other members.
+        if (viewChanges != 0 && (viewChanges != 1 || session.timers.isEmpty())) {
+            session.nanos = 0;
+        }
+        if (session.timers.isEmpty()) {
+            session.timers.addAll(timers);
+        }
+    }
+
+    private void count(long id, Unserved session) {
+        long timeoutNanos = session.timeoutNanos;
+        long reconnectNanos = session.hadOutage ? Math.min(timeoutNanos, RECONNECT_NANOS) : 0;
+        session.nanos += SAMPLE_NANOS;
+        require(
+                session.nanos <= timeoutNanos + reconnectNanos + SLACK_NANOS,
+                "session 0x%x is not served, and outlives its timeout of %d ms%n%s",
+                id,
+                timeoutNanos / MILLI,
+                simulation);
+    }
+
+    private static List<MemberId> timersOf(SessionOwner owner, ViewRecord view) {
+        return view.members().stream()
+                .filter(member -> member.serverId() == owner.serverId() && member.incarnation() == owner.incarnation())
+                .findAny()
+                .map(List::of)
+                .orElse(view.members());
+    }
+
+    /** The view, if all its members run in it and no running server has trouble. Otherwise null. */
+    private ViewRecord workingView() {
+        List<Machine> running = IntStream.rangeClosed(1, simulation.servers())
+                .mapToObj(simulation::machine)
+                .filter(Machine::isUp)
+                .toList();
+        if (!simulation.network().isHealthy() || !running.stream().allMatch(Machine::isHealthy)) {
+            return null;
+        }
+        List<ViewRecord> views = running.stream()
+                .map(machine -> machine.replica().status().view())
+                .filter(Objects::nonNull)
+                .toList();
+        boolean isAgreed = !views.isEmpty()
+                && views.stream().allMatch(view -> view.viewId() == views.get(0).viewId())
+                && views.size() == views.get(0).members().size();
+        return isAgreed ? views.get(0) : null;
+    }
+}
