@@ -16,6 +16,7 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SelectStrategy;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -45,6 +46,8 @@ import java.util.function.Supplier;
  * hands. What is read there is handed over.
  */
 public final class ClientDoor implements AutoCloseable {
+    /** Netty's epoll listener accepts one socket per iteration, so a failed server's clients would expire in a busy loop's backlog. */
+    private static final int ACCEPTS_AT_ONCE_MAX = 128;
     /** However many sockets are ready, what the log and the timers have for the event loop is done after so many. */
     private static final int SOCKETS_A_ROUND = 256;
     private static final int WRITE_LOW_BYTES = 256 * 1024;
@@ -164,6 +167,8 @@ public final class ClientDoor implements AutoCloseable {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
                 .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator()
+                        .respectMaybeMoreData(false).maxMessagesPerRead(ACCEPTS_AT_ONCE_MAX))
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
