@@ -8,11 +8,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Slows a server's writes while a returning voter is behind, so that it catches up whatever the load.
+ * Slows a server's writes while a returning voter is behind, so that it catches up even under heavy load.
  *
  * <p>The log may grow half as fast as that voter takes it in ({@link CatchUpReports}). Every server charges all applied
  * slots to its budget, so the servers need not divide the rate. Writers keep 40% of their earlier rate at first, and
- * that floor halves every 30 seconds. On the main event loop.
+ * that floor halves every 30 seconds. A voter that fails to join gets five minutes of this in any hour, however often
+ * it restarts. On the main event loop.
  */
 @NullMarked
 public final class CatchUpPacing {
@@ -27,12 +28,18 @@ public final class CatchUpPacing {
     /** Writes through other servers can use up the whole budget. */
     private static final long MAX_WAIT_NANOS = SECOND / 2;
 
+    private static final long ALLOWANCE_NANOS = 300 * SECOND;
+    private static final long ALLOWANCE_RENEWAL_NANOS = 3600 * SECOND;
+
     private static final double BURST_SECONDS = 0.1;
     private static final long RETRY_MILLIS = 5;
 
     private final MainLoop loop;
     private final Runnable retry;
     private final Map<Integer, Report> reports = new TreeMap<>();
+    /** When the allowance of each voter began. */
+    private final Map<Integer, Long> behindSince = new TreeMap<>();
+
     private long appliedBytes;
 
     private long sampledBytes;
@@ -75,6 +82,15 @@ public final class CatchUpPacing {
             return;
         }
         long now = loop.nanoTime();
+        if (now - behindSince.computeIfAbsent(serverId, id -> now) > ALLOWANCE_NANOS) {
+            if (reports.remove(serverId) != null && logged) {
+                LOG.warn(
+                        "Server {} has not caught up in five minutes, so writes are no longer slowed for it."
+                                + " Check its disk and network, or reduce the load",
+                        serverId);
+            }
+            return;
+        }
         if (reports.isEmpty()) {
             startedAt = now;
             refilledAt = now;
@@ -89,6 +105,7 @@ public final class CatchUpPacing {
     /** That server has joined the view. */
     public void onAdmitted(int serverId) {
         reports.remove(serverId);
+        behindSince.remove(serverId);
     }
 
     /** To be called about twice a second. */
@@ -101,6 +118,7 @@ public final class CatchUpPacing {
         sampledBytes = appliedBytes;
         sampledAt = now;
         reports.values().removeIf(report -> now - report.receivedAt() > REPORT_LIFETIME_NANOS);
+        behindSince.values().removeIf(since -> now - since > ALLOWANCE_RENEWAL_NANOS);
     }
 
     private void updateRate(long now) {
