@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public enum StandbyReason {
     STALLED("it stopped responding for a while"),
-    BUSY("it could not append writes as fast as the others"),
+    BUSY("it held up writes much more than the others"),
     DISTANT("its round trip is much longer than that of the others"),
     UNREACHABLE("it cannot reach every member, or lost a link recently"),
     PINNED("its configuration has standby=true"),
     STOPPING("it is shutting down"),
     SLOW_DISK("its disk is much slower than those of the members"),
     LOW_DISK("its disk is nearly full"),
-    RELAPSED("it failed or lagged again soon after it returned");
+    RELAPSED("it has failed or lagged repeatedly");
 
     private final String description;
 

@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.sim;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -18,11 +19,16 @@ final class Clients {
     private final List<Client> all = new ArrayList<>();
     private final boolean[] cutOff;
     private int sessions;
-    private long drops;
+    private final long[] drops;
+    private AnswerListener listener = (serverId, latencyNanos) -> { };
     private boolean silent;
     private boolean loyal;
     private long[] acknowledgedBy;
     private final SplittableRandom reading;
+
+    interface AnswerListener {
+        void answered(int serverId, long latencyNanos);
+    }
 
     private static final class Client {
         int server;
@@ -36,6 +42,7 @@ final class Clients {
         this.simulation = simulation;
         this.config = config;
         reading = new SplittableRandom(config.seed());
+        drops = new long[config.servers() + 1];
         cutOff = new boolean[config.servers() + 1];
         acknowledgedBy = new long[config.servers() + 1];
         for (int i = 0; i < config.servers() * config.load().clientsPerServer(); i++) {
@@ -99,7 +106,8 @@ final class Clients {
     boolean acknowledge(int serverId, long request) {
         for (Client client : all) {
             boolean isHere = client.server == serverId && client.session == Payload.session(request);
-            if (isHere && client.outstanding.remove(request) != null) {
+            if (isHere && client.outstanding.containsKey(request)) {
+                listener.answered(serverId, simulation.now() - client.outstanding.remove(request));
                 acknowledgedBy[serverId]++;
                 return true;
             }
@@ -109,7 +117,7 @@ final class Clients {
 
     /** The server drops all its clients. */
     void dropped(int serverId) {
-        drops++;
+        drops[serverId]++;
         cutOff[serverId] = false;
         for (Client client : all) {
             if (client.server == serverId) {
@@ -127,7 +135,15 @@ final class Clients {
 
     /** How often a server has dropped its clients. */
     long drops() {
-        return drops;
+        return Arrays.stream(drops).sum();
+    }
+
+    long dropsAt(int serverId) {
+        return drops[serverId];
+    }
+
+    void listen(AnswerListener next) {
+        listener = next;
     }
 
     /** How many requests each server has answered, by server id. */

@@ -24,6 +24,10 @@ enum Fault {
     SLUGGISH,
     /** All links of a server are slow. */
     DISTANT,
+    /** All links of a server lose packets, are narrow, or drop large packets. */
+    BAD_LINKS,
+    /** A server steps out because its disk is low, and may stop following the log. */
+    LOW_DISK,
     /** A server asks to leave the view, and is restarted a moment later. */
     PLANNED_STOP,
     /** Once in the run, some or all disks go back to copies of any age. */

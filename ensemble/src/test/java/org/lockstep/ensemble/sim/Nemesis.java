@@ -75,7 +75,7 @@ final class Nemesis {
                 simulation.settings().change(victim);
             }
             case PROXY_CLOSES -> closeByProxy(victim);
-            case STUTTER, SLUGGISH, DISTANT, PLANNED_STOP -> new Sickness(simulation, config).strike(fault, victim);
+            case STUTTER, SLUGGISH, DISTANT, BAD_LINKS, LOW_DISK, PLANNED_STOP -> new Sickness(simulation, config).strike(fault, victim);
             case ABSENT_VOTER -> growth.addAbsentVoter();
             case CLONED_VOTER -> growth.addClonedVoter();
             default -> throw new IllegalArgumentException(fault.toString());

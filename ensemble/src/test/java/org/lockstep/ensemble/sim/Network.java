@@ -10,6 +10,9 @@ import org.lockstep.ensemble.core.Message;
  * connection loses what is under way; a cut holds it back until it heals, or until the connection breaks.
  */
 final class Network {
+    /** The transport closes a connection that is blocked, or whose queue is full, after this long. */
+    private static final long GIVE_UP_NANOS = 3 * SimConfig.SECOND;
+
     private final Simulation simulation;
     private final Link[][] links;
     private final long delayNanos;
@@ -25,6 +28,8 @@ final class Network {
         boolean cut;
         boolean lasting;
         long extraNanos;
+        LinkQuality quality = LinkQuality.GOOD;
+        boolean blocked;
         final List<Message> held = new ArrayList<>();
     }
 
@@ -65,17 +70,39 @@ final class Network {
             link.held.add(message);
             return;
         }
-        long at = simulation.now() + delay() + link.extraNanos;
+        if (link.blocked || link.quality.blocks(message) || link.lastArrival - simulation.now() > GIVE_UP_NANOS) {
+            block(from, to);
+            return;
+        }
+        long at = simulation.now() + delay() + link.extraNanos + link.quality.retransmissionNanos(simulation.random());
         if (overtakes && message instanceof Message.RowUpdate) {
             if (simulation.random().nextInt(100) == 0) {
                 link.rowsStallUntil = simulation.now() + simulation.random().nextLong(100 * SimConfig.MILLI);
             }
             at = Math.max(at, link.rowsStallUntil);
         } else {
-            at = Math.max(at, link.lastArrival + 1);
+            at = Math.max(at, link.lastArrival + 1) + link.quality.transmissionNanos(message);
             link.lastArrival = at;
         }
         deliverAt(from, to, at, message, link.epoch);
+    }
+
+    private void block(int from, int to) {
+        Link link = links[from][to];
+        long epoch = link.epoch;
+        if (!link.blocked) {
+            link.blocked = true;
+            simulation.after(GIVE_UP_NANOS, () -> {
+                if (link.epoch == epoch) {
+                    link.lastArrival = simulation.now();
+                    breakLink(from, to);
+                }
+            });
+        }
+    }
+
+    void setQuality(int from, int to, LinkQuality quality) {
+        links[from][to].quality = quality;
     }
 
     private void deliverAt(int from, int to, long at, Message message, long epoch) {
@@ -105,6 +132,7 @@ final class Network {
     private void drop(int from, int to) {
         links[from][to].epoch++;
         links[from][to].held.clear();
+        links[from][to].blocked = false;
     }
 
     /** The process at {@code a} is dead: what it was sent is lost; what it has sent may still arrive. */

@@ -1,9 +1,14 @@
 package org.lockstep.ensemble.sim;
 
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 
-/** Makes one server slow in ways that do not look like a failure. */
+/** Makes one server unwell, without ending it for good. */
 final class Sickness {
+    private static final List<LinkQuality> BAD_LINKS =
+            List.of(LinkQuality.LOSSY, LinkQuality.NARROW, LinkQuality.DROPS_LARGE);
+
     private final Simulation simulation;
     private final SimConfig config;
 
@@ -19,6 +24,9 @@ final class Sickness {
             case STUTTER -> stutter(victim, millis(40, 300), millis(100, 1000), end);
             case SLUGGISH -> stutter(victim, millis(5, 40), SimConfig.MILLI, end);
             case DISTANT -> moveAway(victim, millis(5, 40), end);
+            case BAD_LINKS ->
+                spoilLinks(victim, BAD_LINKS.get(simulation.random().nextInt(BAD_LINKS.size())), end);
+            case LOW_DISK -> fillDisk(victim, simulation.random().nextBoolean(), end);
             case PLANNED_STOP -> stop(victim);
             default -> throw new IllegalArgumentException(fault.toString());
         }
@@ -44,10 +52,43 @@ final class Sickness {
     }
 
     private void delayLinks(int victim, long nanos) {
+        forEachLink(victim, (from, to) -> simulation.network().slowDown(from, to, nanos));
+    }
+
+    void spoilLinks(int victim, LinkQuality quality, long end) {
+        Network network = simulation.network();
+        forEachLink(victim, (from, to) -> network.setQuality(from, to, quality));
+        simulation.at(end, () -> forEachLink(victim, (from, to) -> network.setQuality(from, to, LinkQuality.GOOD)));
+    }
+
+    /** Takes the server's links down again and again, until {@code end}. */
+    void flap(int victim, long downNanos, long upNanos, long end) {
+        if (simulation.now() < end) {
+            forEachLink(victim, simulation.network()::cut);
+            simulation.after(downNanos, () -> forEachLink(victim, simulation.network()::mend));
+            simulation.after(downNanos + upNanos, () -> flap(victim, downNanos, upNanos, end));
+        }
+    }
+
+    /** Kills and restarts the server again and again, until {@code end}. */
+    void crashLoop(int victim, long downNanos, long upNanos, long end) {
+        if (simulation.now() < end) {
+            simulation.node(victim).kill(false);
+            simulation.after(downNanos, simulation.node(victim)::start);
+            simulation.after(downNanos + upNanos, () -> crashLoop(victim, downNanos, upNanos, end));
+        }
+    }
+
+    void fillDisk(int victim, boolean stopsFollowing, long end) {
+        simulation.node(victim).setLowDisk(true, stopsFollowing);
+        simulation.at(end, () -> simulation.node(victim).setLowDisk(false, false));
+    }
+
+    private void forEachLink(int victim, BiConsumer<Integer, Integer> action) {
         for (int other = 1; other <= config.servers(); other++) {
             if (other != victim) {
-                simulation.network().slowDown(victim, other, nanos);
-                simulation.network().slowDown(other, victim, nanos);
+                action.accept(victim, other);
+                action.accept(other, victim);
             }
         }
     }

@@ -28,7 +28,8 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
     private static final int LYING_EVERY = 10;
     private static final int LYING_SEED = 4;
     private static final Set<Fault> VOTER_CHANGES = EnumSet.of(Fault.OTHER_VOTERS, Fault.ABSENT_VOTER, Fault.CLONED_VOTER);
-    private static final Set<Fault> SICKNESS = EnumSet.of(Fault.STUTTER, Fault.SLUGGISH, Fault.DISTANT, Fault.PLANNED_STOP);
+    private static final Set<Fault> SICKNESS = EnumSet.of(Fault.STUTTER, Fault.SLUGGISH, Fault.DISTANT, Fault.BAD_LINKS,
+            Fault.LOW_DISK, Fault.PLANNED_STOP);
     private static final long LONG_RUN_NANOS = 24 * SECOND;
 
     /**

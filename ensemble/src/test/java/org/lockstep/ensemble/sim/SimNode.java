@@ -41,6 +41,7 @@ final class SimNode {
     private EnsembleMember core;
     private long process;
     private CarryOver carried = CarryOver.NONE;
+    private Input.LowDisk lowDisk = new Input.LowDisk(false, false);
     private boolean dead;
     private boolean servesOutside;
     private long clockOffset;
@@ -120,6 +121,12 @@ final class SimNode {
         queue.setFsyncNanos(nanos);
     }
 
+    /** Holds for later processes too. */
+    void setLowDisk(boolean leavesView, boolean stopsFollowing) {
+        lowDisk = new Input.LowDisk(leavesView, stopsFollowing);
+        input(process, mine -> mine.handle(lowDisk));
+    }
+
     void hangFlushes() {
         queue.hangFlushes();
     }
@@ -136,6 +143,7 @@ final class SimNode {
         core = new EnsembleMember(self, options, disk.recover());
         simulation.settings().configure(serverId, core);
         core.handle(carried);
+        core.handle(lowDisk);
         if (core.status().decided() != null) {
             simulation.checker().onDecided(core.status().decided(), simulation); // who was alone has told nobody
         }

@@ -9,6 +9,7 @@ import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 
@@ -19,6 +20,9 @@ final class Simulation {
 
     /** So much longer it may take until a server that was put out again and again is trusted. */
     private static final long TRUST_NANOS = 8 * SimConfig.SECOND;
+
+    /** The longest that a voter stays on standby after a relapse. */
+    static final long RELAPSE_NANOS = 512 * SimConfig.FAILURE_TIMEOUT_NANOS;
 
     private final SimConfig config;
     private final SplittableRandom random;
@@ -131,6 +135,7 @@ final class Simulation {
         while (now < config.calmNanos() + calm * 7 / 8 + TRUST_NANOS && !hasOneView()) {
             runUntil(now + 50 * SimConfig.MILLI);
         }
+        awaitRelapsedVoters();
         if (!hasOneView()) {
             throw new SimulationFailure("no view of all after the faults have ended\n" + states()
                     + (config.changesVoters() ? "asked for last: " + SimRoster.at(checker.order()).newest() + ", " + checker.lastDecided() : ""));
@@ -152,6 +157,18 @@ final class Simulation {
         }
         return new Result(hash, checker.acknowledgements(), checker.views(), checker.restarts(), checker.cuts(),
                 nodes[1].applied().count, sequence);
+    }
+
+    /** Such a voter serves meanwhile. */
+    private void awaitRelapsedVoters() {
+        long last = now + RELAPSE_NANOS;
+        for (long end = now; now <= end && !hasOneView(); runUntil(now + 50 * SimConfig.MILLI)) {
+            end = now < last && hasRelapsedVoter() ? now + TRUST_NANOS : end;
+        }
+    }
+
+    private boolean hasRelapsedVoter() {
+        return working().stream().anyMatch(id -> nodes[id].serves() && nodes[id].standbys().get(id) == StandbyReason.RELAPSED);
     }
 
     /**

@@ -25,6 +25,7 @@ public final class Context {
     public final SettingsExchange settings;
     public final LagMeter lagMeter;
     public final LagReports lagReports;
+    public final Relapses relapses = new Relapses(this);
     public final DiskPace diskPace = new DiskPace(this);
     /** Leaves out steps of over half a failure timeout. Silence and stalls are measured by it. */
     public final RunningClock running = new RunningClock(0);

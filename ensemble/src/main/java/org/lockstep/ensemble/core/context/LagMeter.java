@@ -12,8 +12,8 @@ import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ViewRecord;
 
 /**
- * Measures how long each voter has been silent, how far away it is, and what delays are usual. From these it derives
- * the lag timeout. It affects only speed: a wrong measurement costs a view change.
+ * Measures how long each voter has been silent, how far away it is, how long it has held up commits, and what delays
+ * are usual. From these it derives the lag timeout. It affects only speed: a wrong measurement costs a view change.
  *
  * <p>Its clock leaves out the time in which this process did not run, because nobody could be heard then. Silence
  * counts only while this process is {@linkplain Schedule watchful}, because only then does it ping quiet servers.
@@ -52,6 +52,21 @@ public final class LagMeter {
     private static final long HICCUP_NANOS_MIN = TIMEOUT_NANOS_MIN;
     private static final int TIMEOUT_PER_HICCUP = 8;
 
+    /**
+     * Harm is the sum of a member's unusual delays, in which each fades with this time constant. A lossy link stalls
+     * one connection only every ten seconds or so.
+     */
+    private static final double HARM_FADE_NANOS = 30_000 * MILLI;
+
+    /** A young garbage collection or a large write may take this long. */
+    private static final long HARMLESS_NANOS = 20 * MILLI;
+
+    private static final int HARM_TIMEOUTS = 2;
+    private static final int HARM_FACTOR = 2;
+
+    /** This much harm means that commits are held up for 1 % of the time. */
+    private static final double SLOW_HARM_NANOS = HARM_FADE_NANOS / 100;
+
     /** The round trip is the shortest of the last second, so that queues do not count as distance. */
     private static final int ROUND_TRIP_PERIODS = 4;
 
@@ -61,13 +76,14 @@ public final class LagMeter {
 
     private final Context context;
     private final Map<Integer, Server> servers = new TreeMap<>();
-    private Server own;
+    private final Server own;
     private long tickedAt;
 
     private static final class Server {
         final RecentValues delays;
         final RecentValues roundTrips = new RecentValues(ROUND_TRIP_PERIODS, 250 * MILLI, UNKNOWN, UNKNOWN, Math::min);
         final RecentValues hiccups = new RecentValues(HICCUP_PERIODS, HICCUP_PERIOD_NANOS, 0, 0, Math::max);
+        long harm;
         long messages;
         long unheard;
         long silence;
@@ -82,7 +98,14 @@ public final class LagMeter {
             hiccups.add(nanos);
         }
 
-        void advance(long clock) {
+        void forgetDelays() {
+            delays.clear();
+            hiccups.clear();
+            harm = 0;
+        }
+
+        void advance(long clock, long step) {
+            harm = (long) (harm / (1 + step / HARM_FADE_NANOS));
             delays.advance(clock);
             hiccups.advance(clock);
             roundTrips.advance(clock);
@@ -98,6 +121,11 @@ public final class LagMeter {
 
         long longestDelay() {
             return hiccups.largest(0);
+        }
+
+        /** The round trip as far as it is known, or 0. */
+        long distance() {
+            return roundTrips.smallest() == UNKNOWN ? 0 : roundTrips.smallest();
         }
 
         long roundTrip() {
@@ -121,12 +149,20 @@ public final class LagMeter {
      * pauses need not delay a demotion.
      */
     public void joined() {
-        own = new Server(0);
+        own.forgetDelays();
+        servers.values().forEach(server -> server.harm = 0);
+    }
+
+    /** That member has left the view, and starts afresh when it returns. */
+    void left(int serverId) {
+        server(serverId).harm = 0;
     }
 
     /** This process was paused for up to that long. */
     void paused(long nanos) {
         own.addDelay(nanos - USUAL_SILENCE_NANOS);
+        long unusual = nanos - USUAL_SILENCE_NANOS - own.usualDelay();
+        own.harm += Math.max(0, Math.min(unusual, context.options.failureTimeoutNanos()));
     }
 
     /**
@@ -140,7 +176,7 @@ public final class LagMeter {
             return;
         }
         own.addDelay(lateNanos - TOLERANCE_NANOS);
-        own.advance(tickedAt);
+        own.advance(tickedAt, step);
         servers.keySet().removeIf(serverId -> context.peers.of(serverId) == null);
         for (int serverId : context.peers.serverIds()) {
             if (context.electorate.isToVote(serverId)) {
@@ -158,13 +194,15 @@ public final class LagMeter {
         server.messages = peer.messages;
         long quiet = isEnabledIn(view) ? Math.min(server.unheard, context.schedule.watchfulNanos()) : 0;
         // The answer to the first ping needs a round trip.
-        long firstAnswer = server.roundTrips.smallest() == UNKNOWN ? 0 : server.roundTrips.smallest();
-        server.silence = Math.max(0, Math.min(quiet, context.schedule.watchfulNanos() - firstAnswer));
-        server.advance(tickedAt);
+        server.silence = Math.max(0, Math.min(quiet, context.schedule.watchfulNanos() - server.distance()));
+        server.advance(tickedAt, step);
         if (view == null || !isEnabledIn(view)) {
             return;
         }
         boolean isMember = view.memberOn(serverId) != null;
+        if (!isMember && server.silence > context.options.failureTimeoutNanos() / 2) {
+            server.forgetDelays(); // that was no hiccup, so it must not raise the timeout for the next frozen member
+        }
         if (!context.peers.hears(serverId)) {
             return;
         }
@@ -206,9 +244,35 @@ public final class LagMeter {
         server(serverId).addDelay(nanos);
     }
 
+    /** Adds to this member's harm, unless its distance or the usual delays of the others explain the wait. */
+    public void blame(int serverId, ViewRecord view, long waitedNanos, long blamedNanos) {
+        Server server = server(serverId);
+        long harmless = Math.max(HARMLESS_NANOS + server.distance(), usualDelayWithout(serverId, view));
+        server.harm += Math.max(0, Math.min(blamedNanos, waitedNanos - harmless));
+    }
+
+    /** Whether commits are often held up even without that server. */
+    boolean isSlowWithout(int serverId, ViewRecord view) {
+        return ofRemaining(serverId, view, server -> server.harm) > SLOW_HARM_NANOS
+                || ofRemaining(serverId, view, server -> server.usualDelay() - server.distance()) >= TIMEOUT_NANOS_MIN;
+    }
+
     /**
-     * How long this member may hold back commits. A demotion gains little if the remaining members have hiccups too, so
-     * the timeout then exceeds those. That does not protect a member whose delays are long and frequent.
+     * Whether this member has recently held up commits for more than a timeout in all, and for much longer than the
+     * members that would remain. That stays true for a while, so members that it stalls at different moments agree.
+     */
+    public boolean isHarmful(int serverId, ViewRecord view) {
+        long harm = server(serverId).harm;
+        if (harm < TIMEOUT_NANOS_MIN) {
+            return false;
+        }
+        long tolerated = Math.max(HARM_TIMEOUTS * shortestTimeoutOf(serverId, view), timeoutOf(serverId, view));
+        return harm > tolerated + HARM_FACTOR * ofRemaining(serverId, view, server -> server.harm);
+    }
+
+    /**
+     * How long this member may be silent while commits wait. A demotion gains little if the remaining members have
+     * hiccups too, so the timeout then exceeds those.
      */
     public long timeoutOf(int serverId, ViewRecord view) {
         long shortest = shortestTimeoutOf(serverId, view);
@@ -216,9 +280,6 @@ public final class LagMeter {
             return shortest;
         }
         long hiccup = hiccupWithout(serverId, view);
-        if (server(serverId).usualDelay() > Math.max(shortest, 2 * hiccup)) {
-            return shortest;
-        }
         return Math.min(Math.max(shortest, TIMEOUT_PER_HICCUP * hiccup), context.options.failureTimeoutNanos());
     }
 
@@ -255,7 +316,10 @@ public final class LagMeter {
 
     /** Whether this server, which need not be a member, has been silent for longer than a healthy one is. */
     public boolean isStalled(int serverId, ViewRecord view) {
-        return isEnabledIn(view) && silenceOf(serverId) > shortestTimeoutOf(serverId, view) + USUAL_SILENCE_NANOS;
+        long delay = silenceOf(serverId) - USUAL_SILENCE_NANOS;
+        return delay > 0
+                && isEnabledIn(view)
+                && delay > Math.max(shortestTimeoutOf(serverId, view), 2 * hiccupWithout(serverId, view));
     }
 
     /**

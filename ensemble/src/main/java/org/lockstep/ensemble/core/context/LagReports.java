@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.ensemble.core.ViewRecord;
 
 /**
  * Who should be standby, according to each server. A member reports the voters that lag; any voter may report itself.
@@ -63,8 +64,11 @@ public final class LagReports {
         Peers.Peer peer = context.peers.of(serverId);
         peer.lag = report;
         peer.lagAt = context.now;
+        if (isStopping(serverId)) {
+            context.relapses.stops(serverId);
+        }
         StandbyReason reason = report.reasons().get(context.self.serverId());
-        if (reason != null) {
+        if (reason != null && reason != StandbyReason.RELAPSED) {
             complaint = reason;
             complainedAt = context.now;
         }
@@ -81,6 +85,16 @@ public final class LagReports {
                 : null;
     }
 
+    /** Whether any other member of {@code view} reports that server for this reason. */
+    public boolean isReported(int serverId, StandbyReason reason, ViewRecord view) {
+        for (MemberId reporter : view.members()) {
+            if (reporter.serverId() != serverId && of(reporter.serverId(), serverId) == reason) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether that server says that it is shutting down. */
     public boolean isStopping(int serverId) {
         return of(serverId, serverId) == StandbyReason.STOPPING;
@@ -92,7 +106,8 @@ public final class LagReports {
      */
     public int successorsFor(@Nullable StandbyReason wish) {
         if (wish == StandbyReason.LOW_DISK) {
-            return (int) context.peers.spares().stream().filter(this::isReliable).count();
+            return (int)
+                    context.peers.spares().stream().filter(this::isReliable).count();
         }
         return wish == StandbyReason.STOPPING ? context.peers.spares().size() : 0;
     }
@@ -108,7 +123,7 @@ public final class LagReports {
         return context.now - at < context.options.failureTimeoutNanos();
     }
 
-    /** The latest complaint about this server, if it is recent; each is returned once. */
+    /** The latest complaint that this server lags, if it is recent; each is returned once. */
     public @Nullable StandbyReason takeComplaint() {
         StandbyReason taken = isFresh(complainedAt) ? complaint : null;
         complaint = null;

@@ -34,6 +34,12 @@ final class RecentValues {
         current = merge.applyAsLong(current, value);
     }
 
+    void clear() {
+        Arrays.fill(values, empty);
+        Arrays.fill(sorted, empty);
+        current = empty;
+    }
+
     /** {@code nanos} counts from 0, in steps shorter than a period. */
     void advance(long nanos) {
         if (nanos < periodEnd) {

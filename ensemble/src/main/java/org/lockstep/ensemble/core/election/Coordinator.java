@@ -330,6 +330,7 @@ final class Coordinator {
         }
         List<MemberId> members = new ArrayList<>();
         List<MemberId> kept = new ArrayList<>();
+        boolean waitedInFull = joinersAreLate();
         for (MemberId member : value.members()) {
             boolean joins = joiners.contains(member);
             if (!joins || ready.contains(member.serverId())) {
@@ -339,6 +340,9 @@ final class Coordinator {
                 }
             } else if (member.serverId() != context.self.serverId()) {
                 context.peers.joinFailed(member);
+                if (waitedInFull || !context.peers.isReachable(member)) { // a short stall is usual in a new process
+                    context.relapses.droppedOut(member);
+                }
                 context.out.note("gave up waiting for server " + member.serverId()
                         + ", which did not receive the catch-up data for view " + viewId() + " within "
                         + (context.now - stageSince) / 1_000_000 + " ms; it will be retried later. If this keeps happening, raise "

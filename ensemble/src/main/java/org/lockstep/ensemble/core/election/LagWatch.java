@@ -13,13 +13,18 @@ import org.lockstep.ensemble.core.steady.ActiveView;
 
 /**
  * Decides which members of one view move to standby. Each member reports the voters that lag, and a member is demoted
- * only if all the remaining ones report it. So nothing happens when all are slow, and a broken link, which only its two
- * ends notice, is left to {@link Suspicion}.
+ * only if all the remaining ones report it. So nothing happens when all are slow. A bad link makes its two ends blame
+ * each other, and the server that all the others blame is the sick one.
  */
 @NullMarked
 final class LagWatch {
-    /** A member gets this many lag timeouts if it still responds, or if a standby would have to replace it. */
+    /** A member gets this many lag timeouts if only its disk hangs, or if a standby would have to replace it. */
     private static final int PATIENT_TIMEOUTS = 4;
+
+    /** TCP needs at most about this long to repair one lost packet. */
+    private static final long RETRANSMISSION_NANOS = 250_000_000;
+
+    private static final int DOUBTFUL_BLAME_DIVISOR = 8;
 
     private final Context context;
     private final ActiveView view;
@@ -28,6 +33,7 @@ final class LagWatch {
     private final Map<Integer, StandbyReason> report = new TreeMap<>();
     private long head = Order.NONE;
     private long headSince;
+    private long checkedAt;
 
     /** The last time at which this member had not yet fsynced the next slot. */
     private long headUnsyncedAt;
@@ -52,12 +58,23 @@ final class LagWatch {
             report.put(context.self.serverId(), wish);
         }
         context.lagReports.publish(report);
-        if (leaves || (lagging >> view.me() & 1) != 0) {
+        if (leaves) {
             return 0;
         }
         long demoted = volunteers(suspected);
-        lagging &= ~(suspected | demoted);
+        lagging &= ~(suspected | demoted | 1L << view.me());
+        if (lagging != 0 && !isAgreed(lagging, suspected | demoted)) {
+            lagging &= stalled(); // a lasting report that nobody shares must not protect a frozen member
+        }
         return lagging != 0 && isAgreed(lagging, suspected | demoted) ? demoted | demote(lagging) : demoted;
+    }
+
+    private long stalled() {
+        long found = 0;
+        for (int rank = 0; rank < ranks; rank++) {
+            found |= report.get(view.serverId(rank)) == StandbyReason.STALLED ? 1L << rank : 0;
+        }
+        return found;
     }
 
     /** Fills the report, and returns the ranks of the members in it. */
@@ -70,9 +87,14 @@ final class LagWatch {
         if (headSince == context.awake.now() || !hasFsyncedHead(view.me())) {
             headUnsyncedAt = context.awake.now();
         }
+        long waited = context.awake.now() - headSince;
+        if (waited > 0 && !view.isWedged()) {
+            blameBlockers(waited);
+        }
+        checkedAt = context.awake.now();
         long lagging = 0;
         for (int rank = 0; rank < ranks; rank++) {
-            StandbyReason reason = judgeMember(rank, context.awake.now() - headSince);
+            StandbyReason reason = judgeMember(rank, waited);
             if (reason != null) {
                 report.put(view.serverId(rank), reason);
                 lagging |= 1L << rank;
@@ -86,23 +108,45 @@ final class LagWatch {
         return lagging;
     }
 
+    /**
+     * If a member that responds lacks a third member's slot, either end of their link may be at fault. That counts for
+     * little, so that better evidence decides, unless the link stays blocked and one of the two has to go.
+     */
+    private void blameBlockers(long waited) {
+        long step = context.awake.now() - checkedAt;
+        for (int rank = 0; rank < ranks; rank++) {
+            if (blocksHead(rank)) {
+                boolean isCertain = isCertainlyAtFault(rank, waited);
+                if (isCertain) {
+                    meter.noteDelay(view.serverId(rank), waited);
+                }
+                long blamed = isCertain || waited > RETRANSMISSION_NANOS ? step : step / DOUBTFUL_BLAME_DIVISOR;
+                meter.blame(view.serverId(rank), view.record(), waited, blamed);
+            }
+        }
+    }
+
+    /** Whether the cause lies in that member, or in its link with this one. Installing the view is no fault. */
+    private boolean isCertainlyAtFault(int rank, long waited) {
+        int sender = Order.rank(head);
+        return rank == view.me()
+                || view.table().hasStarted(rank)
+                        && (sender == view.me() || sender == rank || meter.silenceOf(view.serverId(rank)) >= waited);
+    }
+
     /** {@code waited}: for how long the next slot has not become stable. */
     private @Nullable StandbyReason judgeMember(int rank, long waited) {
         int serverId = view.serverId(rank);
-        boolean blocks = waited > 0 && !view.isWedged() && blocksHead(rank);
-        if (blocks) {
-            meter.noteDelay(serverId, waited);
-        }
         if (waited > 0 || view.isWedged()) {
             long timeout = meter.timeoutOf(serverId, view.record());
             if (meter.silenceOf(serverId) >= timeout && (view.isWedged() || waited >= timeout / 2)) {
                 return StandbyReason.STALLED;
             }
-            if (blocks && waited > PATIENT_TIMEOUTS * timeout && isOwnFault(rank) || hasHungDisk(rank)) {
-                return StandbyReason.BUSY;
-            }
         }
-        return meter.isDistant(serverId, view.record()) ? StandbyReason.DISTANT : null;
+        if (meter.isDistant(serverId, view.record())) {
+            return StandbyReason.DISTANT;
+        }
+        return meter.isHarmful(serverId, view.record()) || waited > 0 && hasHungDisk(rank) ? StandbyReason.BUSY : null;
     }
 
     private boolean blocksHead(int rank) {
@@ -126,20 +170,14 @@ final class LagWatch {
                 && !view.table().isFlushedByEnough(Order.rank(head), Order.index(head));
     }
 
-    /** Otherwise the slot may not have reached that member. */
-    private boolean isOwnFault(int rank) {
-        int serverId = view.serverId(rank);
-        return rank == view.me()
-                || !view.table().hasStarted(rank)
-                || context.lagReports.of(serverId, serverId) == StandbyReason.BUSY;
-    }
-
-    /** A voter outside the view learns from these reports whether it keeps up. */
+    /** A voter outside the view learns from these reports whether it may return. */
     private void judgeOutsider(int serverId) {
-        if (meter.isStalled(serverId, view.record())) {
-            report.put(serverId, StandbyReason.STALLED);
-        } else if (meter.isDistant(serverId, view.record())) {
+        if (meter.isDistant(serverId, view.record())) {
             report.put(serverId, StandbyReason.DISTANT);
+        } else if (context.relapses.keepsOut(serverId, view.record())) {
+            report.put(serverId, StandbyReason.RELAPSED);
+        } else if (meter.isStalled(serverId, view.record())) {
+            report.put(serverId, StandbyReason.STALLED);
         }
     }
 

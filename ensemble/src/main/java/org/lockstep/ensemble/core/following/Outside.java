@@ -159,6 +159,7 @@ public final class Outside {
     public Wish tick(Message.Status status, ViewRecord decided) {
         long decidedViewId = status.decidedViewId();
         probation.check(follower.isNear(), probe.isSlow() && mayStandBy(decided));
+        probation.checkReports(decided);
         if (greet(status)) {
             context.clones.report(context.self);
             askToJoin(decided);

@@ -220,6 +220,7 @@ public final class EnsembleMember {
         ViewRecord view = status().view();
         context.settings.tick(view != null);
         context.lagMeter.tick(lateNanos, view);
+        context.relapses.tick(view);
         election.tick();
         afterElection();
         if (lifecycle.isExcluded()) {

@@ -296,6 +296,7 @@ final class Lifecycle {
         if (active != null) {
             if (follows && named) {
                 active.checkTrim(view.trim());
+                context.relapses.viewChanged(active.record(), view);
                 install(view, context.self, Effect.Base.LOG, cause);
             } else if (mayStandBy(view)) {
                 standBy(view);
@@ -394,7 +395,6 @@ final class Lifecycle {
     void exclude(String why) {
         if (active != null) {
             exclusions = Links.exclusions(exclusions, context.now - liveSince, context.options);
-            probation.leftView();
         }
         role.become(new Role.Excluded(), why, decided);
         active = null;

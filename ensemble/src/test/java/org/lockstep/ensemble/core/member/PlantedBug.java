@@ -126,6 +126,15 @@ public enum PlantedBug {
     /** A member is demoted for a pause although the others pause just as much. */
     DEMOTIONS_ALWAYS_GAIN(
             edit("context/LagMeter", "long hiccup = hiccupWithout(serverId, view);", "if (true) { return shortest; } long hiccup = 0;")),
+    /** A member is demoted only if it stalls all the others at the same moment. */
+    DELAYS_NOT_ADDED_UP(edit("context/LagMeter", "long harm = server(serverId).harm;", "long harm = 0;")),
+    FREEZES_ARE_HICCUPS(edit("context/LagMeter", "server.forgetDelays();", "")),
+    RELAPSE_RETURNS_SOON(edit("context/Relapses", "RELAPSE_FACTOR = 16", "RELAPSE_FACTOR = 1")),
+    /** Only the sick server itself counts its departures. */
+    CRASH_CLEARS_RECORD(edit("election/LagWatch", "context.relapses.keepsOut(serverId, view.record())", "false")),
+    /** A voter that has relapsed stays out although the view needs it. */
+    RELAPSED_SPARE_REFUSED(edit("following/Outside", "if (probe.works())", "if (probe.works() && probation.reason() != StandbyReason.RELAPSED)")),
+    LOW_DISK_STAYS_MEMBER(edit("context/LagReports", "context.lowDisk.leavesView()", "false")),
     /** A member is demoted after a short pause, however long a view change takes. */
     VIEW_CHANGES_ARE_FREE(edit("context/DiskPace", "WAITS_PER_VIEW_CHANGE * usualNanos()", "0")),
     /** A coordinator gives up after a fixed time, even on a server that the view needs. */

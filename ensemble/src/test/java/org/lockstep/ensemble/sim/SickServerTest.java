@@ -1,0 +1,161 @@
+package org.lockstep.ensemble.sim;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.lockstep.ensemble.sim.SimConfig.MILLI;
+import static org.lockstep.ensemble.sim.SimConfig.SECOND;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.ensemble.core.member.PlantedBug;
+import org.lockstep.ensemble.sim.SickServerRun.Illness;
+import org.lockstep.fsync.FsyncPolicy;
+
+/** One sick server costs the others a few short pauses, however long it is sick. {@code -Dsim.sickSeeds} adds seeds. */
+@Tag("slow")
+class SickServerTest {
+    private static final long SEEDS = Long.getLong("sim.sickSeeds", 2);
+    private static final long SEARCH_SEEDS = 6;
+
+    @ParameterizedTest
+    @EnumSource
+    void theOthersHardlyNotice(Illness illness) {
+        assertAll(LongStream.rangeClosed(1 + illness.ordinal(), SEEDS + illness.ordinal())
+                .mapToObj(seed ->
+                        () -> assertDoesNotThrow(() -> new SickServerRun(seed, illness).run(), "seed " + seed)));
+    }
+
+    @Tag("planted")
+    @ParameterizedTest
+    @CsvSource({
+        "DELAYS_NOT_ADDED_UP, PACKET_LOSS, were slow",
+        "RELAPSE_RETURNS_SOON, RARE_PAUSES, view changes",
+        "CRASH_CLEARS_RECORD, CRASH_LOOP, view changes",
+        "RELAPSED_SPARE_REFUSED, RARE_PAUSES, no write was acknowledged",
+        "LOW_DISK_STAYS_MEMBER, LOW_DISK, is still a member"
+    })
+    void theSimulatorFinds(PlantedBug bug, Illness illness, String violation) {
+        PlantedCore.with(bug).assertFinds(violation, SEARCH_SEEDS, seed -> new SickServerRun(seed, illness).run());
+    }
+
+    private static final SimConfig BUSY =
+            SimConfig.sound(1, 3, 0, FsyncPolicy.DURABLE).withStandby();
+
+    private static void restart(Outage outage, int serverId, boolean planned) {
+        SimNode node = outage.node(serverId);
+        if (planned) {
+            node.input(node.process(), core -> core.leave());
+            outage.runFor(100 * MILLI);
+        }
+        node.kill(false);
+        outage.runFor(500 * MILLI);
+        node.start();
+        outage.runFor(700 * MILLI);
+    }
+
+    private static Outage withRelapsedServer3() {
+        Outage outage = new Outage(BUSY);
+        restart(outage, 3, false);
+        assertEquals(List.of(1, 2, 3), outage.members(), "after the first crash");
+        restart(outage, 3, false);
+        assertEquals(Map.of(3, StandbyReason.RELAPSED), outage.node(1).standbys());
+        return outage;
+    }
+
+    @Test
+    void aPlannedRestartClearsTheRecord() {
+        Outage outage = withRelapsedServer3();
+
+        restart(outage, 3, true);
+
+        assertEquals(List.of(1, 2, 3), outage.members());
+    }
+
+    @Test
+    void rollingRestartsStayQuick() {
+        Outage outage = withRelapsedServer3();
+
+        for (int i = 0; i < 9; i++) {
+            restart(outage, 1 + i % 3, true);
+            assertEquals(List.of(1, 2, 3), outage.members());
+        }
+    }
+
+    @Test
+    void aPauseAfterACrashIsNoRelapse() {
+        Outage outage = new Outage(BUSY);
+        restart(outage, 3, false);
+
+        outage.node(3).pause(150 * MILLI);
+        outage.runFor(2 * SECOND);
+
+        assertEquals(List.of(1, 2, 3), outage.members());
+    }
+
+    @Test
+    void aLongTimeAsAMemberCancelsACrash() {
+        Outage outage = new Outage(1, 3, FsyncPolicy.DURABLE, PlantedBug.NONE);
+        restart(outage, 3, false);
+        outage.runFor(64 * SimConfig.FAILURE_TIMEOUT_NANOS);
+
+        restart(outage, 3, false);
+
+        assertEquals(List.of(1, 2, 3), outage.members());
+    }
+
+    @Test
+    void aRelapsedServerThatHasRecoveredReplacesAMemberThatLosesPackets() {
+        Outage outage = withRelapsedServer3();
+
+        new Sickness(outage.simulation, BUSY).spoilLinks(1, LinkQuality.LOSSY, Long.MAX_VALUE);
+
+        outage.runUntil(() -> outage.members().equals(List.of(2, 3)));
+    }
+
+    @Test
+    void aMemberWithALowDiskHandsOverOnlyToAStandbyThatHasSpace() {
+        Outage outage = new Outage(BUSY);
+        outage.standBy(3);
+        long views = outage.simulation.checker().views();
+
+        outage.node(1).setLowDisk(true, false);
+        outage.runFor(2 * SECOND);
+        outage.node(2).setLowDisk(true, false);
+        outage.runFor(5 * SECOND);
+
+        assertEquals(List.of(2, 3), outage.members());
+        assertEquals(views + 1, outage.simulation.checker().views());
+    }
+
+    @Test
+    void serversThatFreezeInTurnDoNotRaiseTheTimeout() {
+        freezeInTurn();
+    }
+
+    @Tag("planted")
+    @Test
+    void theSimulatorFindsFreezesThatCountAsHiccups() {
+        PlantedCore.with(PlantedBug.FREEZES_ARE_HICCUPS)
+                .assertFinds("no write was acknowledged", SickServerTest::freezeInTurn);
+    }
+
+    private static void freezeInTurn() {
+        Outage outage = new Outage(BUSY.withLoad(new SimConfig.Load(30 * MILLI, 1, 50, 1)));
+
+        for (int i = 0; i < 14; i++) {
+            int frozen = 2 + i % 2;
+            outage.node(frozen).pause(SECOND);
+            outage.requireWrites(150 * MILLI, 2 * SECOND);
+            restart(outage, frozen, true); // so that it does not stay out
+            outage.runFor(SECOND);
+        }
+    }
+}
