@@ -64,6 +64,7 @@ final class CopyGuard {
     boolean needsCallback(Channel channel, Hello hello, PeerAddress listed, InetAddress vacantAt) {
         PeerAddress claimed = hello.address();
         return listed.serverId() < transport.self().serverId()
+                && transport.hasDirectPeer() // or it may be this server that is behind NAT
                 && !vacantAt.isLoopbackAddress()
                 && !vacantAt.isAnyLocalAddress()
                 && !vacantAt.equals(Sockets.remoteIp(channel))

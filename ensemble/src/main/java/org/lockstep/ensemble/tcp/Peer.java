@@ -7,6 +7,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +57,7 @@ final class Peer implements Dial.Outcome {
     private PeerAddress dialedAt;
     private PeerConnection current;
     private Dial dial;
+    private Dial lastDial;
     /** Runs beside {@link #dial} until its TCP connection is up, and then replaces it. */
     private Dial hintedDial;
     /** Where the last dial failed; null if the name did not resolve, or the server has connected since. */
@@ -144,6 +146,11 @@ final class Peer implements Dial.Outcome {
         return dialed && current != null && target.equals(dialedAt) ? Sockets.remoteIp(current.channel()) : null;
     }
 
+    /** Whether the server is connected at the IP address where it is dialed, and not through NAT or a proxy. */
+    boolean isDirect() {
+        return connection() != null && (dialed || lastDial != null && Objects.equals(lastDial.ip(), Sockets.remoteIp(current.channel())));
+    }
+
     InetAddress unreachableAt() {
         return unreachableAt;
     }
@@ -187,6 +194,7 @@ final class Peer implements Dial.Outcome {
         cancelRetry();
         if (!transport.isClosed() && !guest && current == null && dial == null) {
             dial = new Dial(transport, address, Hello.Kind.ORDER, attempts++, this);
+            lastDial = dial;
             dial.start();
         }
     }
