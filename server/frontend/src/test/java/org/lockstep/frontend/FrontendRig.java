@@ -70,7 +70,7 @@ final class FrontendRig implements AutoCloseable {
     /** What was thrown and nobody caught. */
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final EventLoopGroup group = ClientDoor.newEventLoop("front ends", new SpinBeforeSleep(0), (thread, e) -> failures.add(e));
-    private final EventLoop loop = group.next();
+    final EventLoop loop = group.next();
     private final List<Entry> log = new ArrayList<>();
     private long nowNanos = TimeUnit.MILLISECONDS.toNanos(START_MILLIS);
     private boolean stalled;
