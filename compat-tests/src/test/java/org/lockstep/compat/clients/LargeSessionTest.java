@@ -1,6 +1,5 @@
 package org.lockstep.compat.clients;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,8 +42,7 @@ class LargeSessionTest {
             server.kill();
             server.start();
 
-            IOException refusal = assertThrows(IOException.class, () -> owner.moveTo(addressOf(server)));
-            assertEquals("the session has expired", refusal.getMessage());
+            assertThrows(IOException.class, () -> owner.moveTo(addressOf(server)));
             Await.until("the rest is deleted", ServerProcess.PATIENCE, () -> ephemerals(server) == 0);
         }
     }

@@ -64,6 +64,14 @@ public final class Backlog {
         return options.heapBytes() / HEAP_PARTS_FOR_REMOVALS / servers;
     }
 
+    /**
+     * What the end of a session may take in one step if no other large one is under way. It covers every session that
+     * the default limits admit below feature level 6.
+     */
+    public long sessionEndBytesMax() {
+        return MemoryShare.defaultLimit(options.heapBytes());
+    }
+
     public int outstandingCountMax() {
         return options.outstandingMax();
     }

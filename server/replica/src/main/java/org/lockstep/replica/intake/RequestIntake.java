@@ -86,6 +86,7 @@ public final class RequestIntake implements RequestOrder {
                 own,
                 backlog::changedBytesMax,
                 this::removalShareBytes,
+                backlog.sessionEndBytesMax(),
                 this::fetchWhileRunning,
                 current::scheduleTurn);
     }

@@ -20,8 +20,9 @@ import org.lockstep.wire.OpCode;
  * Paces the ends of sessions. Such a request is tiny, but can delete any number of ephemerals, and whatever follows it
  * in the log has to wait for that. So only a few are in flight. The others wait here, where other requests pass them.
  *
- * <p>No checkpoint can free memory within a request. A session that is too large for that therefore ends in steps: it
- * is first closed to its client, and then loses its ephemerals a few hundred at a time. On the main event loop.
+ * <p>No checkpoint can free memory within a request, so large sessions end one at a time in the whole ensemble. Each is
+ * first closed to its client, which also fixes their order. One that is too large even then loses its ephemerals in
+ * steps of a few hundred. On the main event loop.
  */
 @NullMarked
 final class SessionEnds {
@@ -40,32 +41,39 @@ final class SessionEnds {
 
     private record End(Pending pending, int opcode, long sessionId, int attach, int cxid, byte[] ids) {}
 
+    private record LargeEnd(End end, List<Long> earlierSessions) {}
+
     private final StateMachine state;
     private final OwnBatches own;
     private final LongSupplier changedBytesMax;
-    private final LongSupplier oneStepBytesMax;
+    private final LongSupplier shareBytes;
+    private final long oneStepBytesMax;
     private final FetchQueue.Readers readers;
     private final Runnable onSubmit;
     /** The next action of each end. Those that take several steps take turns. */
     private final Deque<Runnable> waiting = new ArrayDeque<>();
 
+    private final List<LargeEnd> awaitingEarlier = new ArrayList<>();
     private FetchQueue fetches;
     private long inFlightBytes;
 
     /**
      * @param changedBytesMax the heap for changes that wait for a checkpoint
-     * @param oneStepBytesMax the heap that a single request may take on top of that
+     * @param shareBytes what an end may take on top of that while other servers end sessions too
+     * @param oneStepBytesMax what it may take if it is the only large one
      */
     SessionEnds(
             StateMachine state,
             OwnBatches own,
             LongSupplier changedBytesMax,
-            LongSupplier oneStepBytesMax,
+            LongSupplier shareBytes,
+            long oneStepBytesMax,
             FetchQueue.Readers readers,
             Runnable onSubmit) {
         this.state = state;
         this.own = own;
         this.changedBytesMax = changedBytesMax;
+        this.shareBytes = shareBytes;
         this.oneStepBytesMax = oneStepBytesMax;
         this.readers = readers;
         this.onSubmit = onSubmit;
@@ -90,6 +98,12 @@ final class SessionEnds {
 
     /** To be called after slots were applied, and after a checkpoint. */
     void resume() {
+        for (int i = awaitingEarlier.size() - 1; i >= 0; i--) {
+            if (awaitingEarlier.get(i).earlierSessions().stream().noneMatch(state::hasSession)) {
+                End end = awaitingEarlier.remove(i).end();
+                waiting.add(() -> beginAlone(end));
+            }
+        }
         while (!waiting.isEmpty() && inFlightBytes < windowBytes() && hasMemory()) {
             waiting.remove().run();
         }
@@ -114,12 +128,29 @@ final class SessionEnds {
     }
 
     private void begin(End end) {
-        if (costBytes(end.sessionId()) <= oneStepBytesMax.getAsLong()
+        if (costBytes(end.sessionId()) <= shareBytes.getAsLong()
                 || state.featureLevel() < SharedSettings.LEVEL_SESSION_STEPS) {
             finish(end);
         } else {
             // After this empty step the session can gain no ephemerals.
-            submitStep(end, List.of(), 0, () -> advance(end, state.ephemeralsByAge(end.sessionId())));
+            submitStep(end, List.of(), 0, () -> awaitEarlier(end));
+        }
+    }
+
+    private void awaitEarlier(End end) {
+        List<Long> earlier = state.sessionsEndingBefore(end.sessionId());
+        if (earlier.isEmpty()) {
+            beginAlone(end);
+        } else {
+            awaitingEarlier.add(new LargeEnd(end, earlier));
+        }
+    }
+
+    private void beginAlone(End end) {
+        if (costBytes(end.sessionId()) <= oneStepBytesMax) {
+            finish(end);
+        } else {
+            advance(end, state.ephemeralsByAge(end.sessionId()));
         }
     }
 
@@ -186,6 +217,7 @@ final class SessionEnds {
     /** This server's requests are forgotten. The members will expire these sessions. */
     private void drop() {
         waiting.clear();
+        awaitingEarlier.clear();
         inFlightBytes = 0;
         fetches.close();
         fetches = newFetchQueue();

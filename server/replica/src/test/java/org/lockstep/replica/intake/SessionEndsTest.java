@@ -37,6 +37,7 @@ class SessionEndsTest {
     private static final byte[] IDS = Identities.NONE.encoded();
     private static final List<Acl> OPEN = List.of(new Acl(Perms.ALL, new Id("world", "anyone")));
     private static final int EPHEMERAL = 1;
+    private static final int MEDIUM = 4000;
     private static final int LARGE = 7000;
 
     private final StateMachine state = new StateMachine(new EmptyBase(), StateOptions.DEFAULTS);
@@ -46,7 +47,7 @@ class SessionEndsTest {
             new ReplicaMetrics(new MetricRegistry()));
     private long changedBytesMax = 1 << 30;
     private final SessionEnds ends =
-            new SessionEnds(state, own, () -> changedBytesMax, () -> 3 << 20, (fetch, done) -> {}, () -> {});
+            new SessionEnds(state, own, () -> changedBytesMax, () -> 2 << 20, 4 << 20, (fetch, done) -> {}, () -> {});
     private final List<Integer> results = new ArrayList<>();
 
     SessionEndsTest() {
@@ -108,6 +109,21 @@ class SessionEndsTest {
         }
         assertEquals(List.of(ErrorCode.OK), results);
         assertEquals(0, state.sessionCount() + state.ephemeralBytes());
+    }
+
+    @Test
+    void aSessionAboveThisServersShareWaitsForEarlierOnesAndThenEndsAtomically() throws Exception {
+        open(1, MEDIUM);
+        open(2, 1);
+        call(OpCode.DELETE_EPHEMERALS, 2, new JuteWriter().writeBoolean(true).writeInt(0)); // from another server
+        expire(1);
+        applyAll();
+        assertEquals(MEDIUM + 1, state.ephemeralCount());
+
+        call(OpCode.EXPIRE_SESSION, 2, new JuteWriter());
+        assertEquals(MEDIUM, state.ephemeralCount());
+        applySlot();
+        assertEquals(0, state.ephemeralCount());
     }
 
     @Test

@@ -581,6 +581,18 @@ public final class StateMachine {
         return session == null ? Set.of() : Collections.unmodifiableSet(session.ephemerals());
     }
 
+    /** The sessions whose end began before that of this one, and is not finished. This looks at every session. */
+    public List<Long> sessionsEndingBefore(long sessionId) {
+        Session session = store.sessions.get(sessionId);
+        List<Long> earlier = new ArrayList<>();
+        store.forEachSession(id -> {
+            if (session != null && store.sessions.get(id).beganEndingBefore(session)) {
+                earlier.add(id);
+            }
+        });
+        return earlier;
+    }
+
     /** The ephemerals that a session has now, for ending it in steps. */
     public EphemeralsByAge ephemeralsByAge(long sessionId) {
         return new EphemeralsByAge(overlay, ephemeralsOf(sessionId));

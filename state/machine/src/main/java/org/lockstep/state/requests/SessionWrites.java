@@ -129,7 +129,7 @@ public final class SessionWrites {
             return err;
         }
         if (!session.isEnding()) {
-            session.owner = SessionOwner.ENDING;
+            session.owner = SessionOwner.endingSince(zxid);
             session.timeoutMillis = ENDING_TIMEOUT_MILLIS;
             store.sessionChanged(session);
             listener.sessionEnding(sessionId);

@@ -51,7 +51,11 @@ public final class Session {
     }
 
     public boolean isEnding() {
-        return owner.equals(SessionOwner.ENDING);
+        return owner.isEnding();
+    }
+
+    public boolean beganEndingBefore(Session other) {
+        return isEnding() && other.isEnding() && owner.incarnation() < other.owner.incarnation();
     }
 
     /** What counts against the limit for one session. */

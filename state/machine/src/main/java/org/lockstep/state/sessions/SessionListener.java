@@ -6,7 +6,7 @@ public interface SessionListener {
     /** The session and its ephemerals are gone; their watches have fired. */
     void sessionClosed(long sessionId);
 
-    /** The session is about to lose its ephemerals in steps, so its client must not be served any more. */
+    /** The session is about to lose its ephemerals in later requests, so its client must not be served any more. */
     default void sessionEnding(long sessionId) {}
 
     /** An ephemeral of a session that is being closed is gone. */

@@ -14,8 +14,16 @@ import org.lockstep.wire.MalformedRecordException;
 public record SessionOwner(int serverId, long incarnation) {
     /** No process: the session's client comes back to whichever server, and until then a member keeps its time. */
     public static final SessionOwner NOBODY = new SessionOwner(0, 0);
-    /** No process, and no client can come back: the session is losing its ephemerals in steps. */
-    public static final SessionOwner ENDING = new SessionOwner(0, -1);
+    private static final int ENDING_SERVER_ID = Integer.MIN_VALUE;
+
+    /** No process, and no client can come back: the session has been ending since this zxid, which stands in for the incarnation. */
+    public static SessionOwner endingSince(long zxid) {
+        return new SessionOwner(ENDING_SERVER_ID, zxid);
+    }
+
+    boolean isEnding() {
+        return serverId == ENDING_SERVER_ID;
+    }
 
     /** Appends the two fields: how a CREATE_SESSION or ATTACH_SESSION body ends, behind the timeout in milliseconds (int). */
     public JuteWriter writeTo(JuteWriter out) {
