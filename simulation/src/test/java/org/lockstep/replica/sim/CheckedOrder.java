@@ -86,7 +86,7 @@ final class CheckedOrder implements InvocationHandler {
         if (opcode == OpCode.CLOSE_SESSION) {
             return onSuccess(() -> closes.add(xid), pending);
         }
-        if (opcode == OpCode.EXPIRE_SESSION && !hasSeenLostWrites(sessionId)) {
+        if (opcode == OpCode.EXPIRE_SESSION && !hasSeenLostWrites(sessionId) && !isTurnedAway(sessionId)) {
             int timeoutMillis = replica.state().sessionTimeoutMillis(sessionId);
             simulation.world().trace(machine.serverId(), "expires a session", sessionId);
             return onSuccess(() -> simulation.checker().expired(sessionId, timeoutMillis), pending);
@@ -97,6 +97,12 @@ final class CheckedOrder implements InvocationHandler {
     /** Such a session ends before its time, and must. */
     private boolean hasSeenLostWrites(long sessionId) {
         return zxidsSeen.containsKey(sessionId) && lostWrites.includes(zxidsSeen.get(sessionId));
+    }
+
+    /** So does one whose watches are refused again and again, but only in answer to a handshake, so that its client knows. */
+    private boolean isTurnedAway(long sessionId) {
+        return simulation.clients().stream().anyMatch(client -> client.sessionId() == sessionId && client.mayBeRefusedWatches()
+                && client.awaitsHandshakeAt(machine.serverId()));
     }
 
     private static Pending onSuccess(Runnable note, Pending pending) {

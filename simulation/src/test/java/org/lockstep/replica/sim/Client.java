@@ -121,6 +121,10 @@ final class Client {
         return connection != null && welcome && canSend();
     }
 
+    boolean awaitsHandshakeAt(int serverId) {
+        return connection != null && !welcome && server == serverId;
+    }
+
     boolean isReady() {
         return isActive() && isConnected();
     }

@@ -78,7 +78,7 @@ final class EventCaches {
                 .toList();
         simulation.nemesis().start();
         world.runUntil(RUN_NANOS);
-        require(world.runTo(simulation::isWhole, RECOVERY_NANOS), "the servers do not recover%n%s", simulation);
+        simulation.awaitWhole();
         caches.forEach(CachingClient::calm);
         for (CachingClient cache : caches) {
             long before = cache.comparisons();

@@ -1,6 +1,8 @@
 package org.lockstep.replica.sim;
 
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Role;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.node.host.Backend;
 import org.lockstep.replica.Replica;
@@ -191,6 +193,10 @@ final class Machine {
         return !diskIsSlow && process.isResponsive() && frontend != null && frontend.isServing();
     }
 
+    boolean hasRelapsed() {
+        return isUp() && replica.status().role().equals(new Role.Standby(StandbyReason.RELAPSED));
+    }
+
     SimProcess process() {
         return process;
     }
@@ -371,7 +377,8 @@ final class Machine {
         ViewRecord view = replica.status().view();
         String place = view == null ? " outside"
                 : " in view " + view.viewId() + " of " + view.members().stream().map(MemberId::serverId).toList();
-        return "server " + serverId + place + (frontend.isServing() ? ", serves" : "") + ", applied " + replica.status().applied()
+        return "server " + serverId + place + " as " + replica.status().role()
+                + (frontend.isServing() ? ", serves" : "") + ", applied " + replica.status().applied()
                 + ", digest " + Long.toHexString(state().digest()) + ", " + state().sessionCount() + " sessions, keeps the time of " + frontend.keptSessions() + ", disk in view "
                 + (disk().installed == null ? 0 : disk().installed.viewId()) + ", suspects " + replica.status().standing().suspected();
     }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.replica.sim.Illness.Kind;
 import org.lockstep.replica.sim.LowDisks.SecondFault;
@@ -20,6 +21,8 @@ class SickServerSimulationTest {
     private static final String POLICY = "replica/space/LowDiskPolicy";
 
     enum Fault {
+        DELAYS_ARE_NOT_ADDED_UP(Kind.PACKET_LOSS, "slows the others' writes", PlantedBug.DELAYS_NOT_ADDED_UP.edits()),
+        A_CRASH_CLEARS_THE_RECORD(Kind.RESTART_LOOP, "too many view changes", PlantedBug.CRASH_CLEARS_RECORD.edits()),
         ONE_LOW_DISK_BINDS_ALL(
                 Kind.LOW_DISK, "a bystander's write fails", edit(POLICY, "&& othersHaveSpace()", "&& false")),
         A_LOW_SERVER_IS_NEVER_NEEDED(

@@ -16,6 +16,7 @@ final class Simulation {
     private static final long STARTS_NANOS = 200 * World.MILLI;
     /** So long it may take until all are in one view again, and have answered what waits. */
     private static final long MEND_NANOS = 40 * World.SECOND;
+    private static final int RELAPSE_TIMEOUTS_MAX = 512;
 
     private final SimConfig config;
     private final boolean realLog;
@@ -217,8 +218,13 @@ final class Simulation {
                 checker.expiries(), copies());
     }
 
-    private void awaitWhole() {
-        require(world.runTo(this::isWhole, MEND_NANOS), "no view of all after the faults have ended%n%s", this);
+    /** Only a voter that has relapsed may take longer than {@link #MEND_NANOS}. */
+    void awaitWhole() {
+        long deadline = world.now() + MEND_NANOS + RELAPSE_TIMEOUTS_MAX * Timeouts.of(config).failureNanos();
+        while (!world.runTo(this::isWhole, MEND_NANOS)) {
+            require(world.now() < deadline && counted().stream().anyMatch(Machine::hasRelapsed),
+                    "no view of all after the faults have ended%n%s", this);
+        }
     }
 
     /** The faults have ended: every client is answered again and leaves, and then the states and histories are checked. */
