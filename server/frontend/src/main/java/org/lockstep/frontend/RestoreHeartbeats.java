@@ -21,8 +21,8 @@ import org.lockstep.wire.door.ClientConnection.Pause;
  */
 @NullMarked
 final class RestoreHeartbeats {
-    /** A client hangs up after two thirds of its timeout, and a busy server's ticks come late. */
-    private static final int HEARTBEATS_PER_TIMEOUT = 4;
+    /** Of the timeout. Clients hang up after two thirds, but some also do when they get a reply too many. */
+    private static final int SILENCE_PERCENT = 40;
     /** Clients ignore it. One that adopted a newer zxid would miss the changes to the paths that are still to come. */
     private static final long NO_ZXID = 0;
 
@@ -69,7 +69,7 @@ final class RestoreHeartbeats {
 
     private void sendIfDue(Connection connection) {
         long outputBytes = connection.channel.totalOutputBytes();
-        long intervalNanos = MILLISECONDS.toNanos(connection.session().timeoutMillis()) / HEARTBEATS_PER_TIMEOUT;
+        long intervalNanos = MILLISECONDS.toNanos(connection.session().timeoutMillis()) * SILENCE_PERCENT / 100;
         Silence silence = silences.get(connection);
         if (silence == null || silence.outputBytes() != outputBytes) {
             silences.put(connection, new Silence(outputBytes, clock.nanos()));

@@ -35,7 +35,7 @@ class RefusedSessionsTest {
         PERSISTENT_RESTORE(
                 OpCode.SET_WATCHES2, RawClient.restoreBody("", 0).writeInt(0).writeStrings(List.of(TOO_LONG))),
         NEW_WATCH(OpCode.EXISTS, RawClient.getBody(TOO_LONG, true)),
-        OVERSIZED_RESTORE(OpCode.SET_WATCHES, RawClient.restoreBody(TOO_LONG, 60)),
+        OVERSIZED(OpCode.SET_DATA, RawClient.setBody("/", TOO_LONG.repeat(60))),
         UNKNOWN_REQUEST(7777, new JuteWriter());
 
         private final int opcode;
@@ -64,13 +64,20 @@ class RefusedSessionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OVERSIZED")
     void theSessionEndsAfterOneTimeout(Refused request) throws Exception {
         for (int i = 0; i < RETRIES_PER_TIMEOUT; i++) {
             assertTrue(survives(request));
         }
         assertFalse(survives(request));
-        FrontendRig.await(() -> !rig.server(1).hasSession(sessionId));
+        assertFalse(rig.server(1).hasSession(sessionId));
+    }
+
+    @Test
+    void repeatingAnOversizedWriteKeepsTheSession() throws Exception {
+        for (int i = 0; i < 2 * RETRIES_PER_TIMEOUT; i++) {
+            assertTrue(survives(Refused.OVERSIZED));
+        }
     }
 
     @Test
@@ -82,10 +89,11 @@ class RefusedSessionsTest {
     }
 
     @Test
-    void aFewAnswersBeforeEachRefusedWatchAreNotEnough() throws Exception {
+    void answersBeforeEachRefusedWatchAreNotEnough() throws Exception {
         do {
             assertTrue(attempts <= RETRIES_PER_TIMEOUT);
             assertEquals(ErrorCode.OK, client.exists("/"));
+            rig.advance(RawClient.TIMEOUT_MILLIS / 2); // a cache is reloading
         } while (survives(Refused.NEW_WATCH));
     }
 
@@ -103,8 +111,10 @@ class RefusedSessionsTest {
             for (int i = 0; i < RETRIES_PER_TIMEOUT; i++) {
                 assertTrue(survives(Refused.NEW_WATCH));
             }
-            assertEquals(ErrorCode.OK, client.ping());
-            rig.advance(RawClient.TIMEOUT_MILLIS / 3);
+            for (int half = 0; half < 2; half++) {
+                assertEquals(ErrorCode.OK, client.ping());
+                rig.advance(RawClient.TIMEOUT_MILLIS / 2);
+            }
         }
     }
 
@@ -118,7 +128,7 @@ class RefusedSessionsTest {
         try {
             client.ask(request.opcode, request.body);
         } catch (SocketException e) {
-            assertEquals(Refused.OVERSIZED_RESTORE, request); // refused by its length alone
+            assertEquals(Refused.OVERSIZED, request); // refused by its length alone
         }
         FrontendRig.await(() -> rig.on(current.frontend::connectionCount) == 0);
         client.close();

@@ -59,16 +59,11 @@ public final class RefusedSessions {
         boolean unanswered = session.firstAnswerMillis == LocalSession.NEVER;
         return switch (refusal) {
             // A cache gets some answers after each reconnection, until it reaches the same limit.
-            case WATCHES -> unanswered || nowMillis - session.firstAnswerMillis < session.timeoutMillis / 3;
-            // These concern single requests. As on ZooKeeper, a client that gets others through keeps its session.
-            case FRAME_SIZE,
-                    LARGE_REQUEST,
-                    MALFORMED,
-                    UNAUTHENTICATED,
-                    PROVIDER,
-                    UNFINISHED_INPUT,
-                    UNREAD_OUTPUT,
-                    INTERNAL_ERROR -> unanswered;
+            case WATCHES -> unanswered || nowMillis - session.firstAnswerMillis < session.timeoutMillis;
+            // These concern single requests, so a client that gets others through keeps its session.
+            case MALFORMED, UNAUTHENTICATED, PROVIDER, UNFINISHED_INPUT, UNREAD_OUTPUT, INTERNAL_ERROR -> unanswered;
+            // An application that repeats an oversized write keeps its session on ZooKeeper too.
+            case FRAME_SIZE, LARGE_REQUEST -> false;
             // Sessions survive outages and overload.
             case DROPPED, NOT_SERVING, READ_TIMEOUT, STALE -> false;
             // A refused handshake renews nothing.
