@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.frontend.FrontendRig.Server;
+import org.lockstep.state.SessionEndStep;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.sessions.SessionOwner;
@@ -175,6 +176,23 @@ class SessionTimeTest {
             assertEquals(0, late.welcomed().timeoutMillis);
             assertFalse(lives(client.sessionId));
             assertEquals(0, two.guardedCount());
+        }
+    }
+
+    @Test
+    void aClientLearnsOfItsExpiryOnlyWhenItsEphemeralsAreGone() throws Exception {
+        rig.run(() -> rig.servers.forEach(server -> server.state.useOptions(6, StateOptions.DEFAULTS)));
+        RawClient client = abandoned();
+        byte[] step = SessionEndStep.encode(true, List.of());
+        rig.run(() -> one.submit(reply -> {}, OpCode.DELETE_EPHEMERALS, client.sessionId, 0, 0, Identities.NONE.encoded(), step, 0,
+                step.length));
+        try (RawClient early = two.resume(client)) {
+            assertTrue(early.isClosedWithoutAWord());
+        }
+        rig.run(() -> one.frontend.endSession(client.sessionId));
+        try (RawClient late = two.resume(client).welcomed()) {
+            assertEquals(0, late.timeoutMillis);
+            rig.everywhere(state -> assertEquals(0, state.ephemeralCount()));
         }
     }
 

@@ -231,9 +231,19 @@ public final class Handshakes {
     private void expire(Connection connection, long sessionId) {
         sessions.dismiss(sessionId);
         if (state.hasSession(sessionId)) {
-            sessions.expire(sessionId, state.attach(sessionId));
+            sessions.expire(sessionId, state.attach(sessionId), reply -> reportExpiry(connection, sessionId));
+        } else {
+            connection.channel.refuseSession();
         }
-        connection.channel.refuseSession();
+    }
+
+    /** A client that replaces its session expects the old ephemerals to be gone, so until then it has to try again. */
+    private void reportExpiry(Connection connection, long sessionId) {
+        if (state.hasSession(sessionId)) {
+            connection.channel.close();
+        } else if (connection.isOpen()) {
+            connection.channel.refuseSession();
+        }
     }
 
     /** What a client has seen of a ZooKeeper that is followed, or was taken over, this ensemble has never given out. */
@@ -257,7 +267,10 @@ public final class Handshakes {
         switch (reply.err) {
             case ErrorCode.OK -> begin(connection,
                     new LocalSession(sessionId, timeoutMillis, counterOf(reply), clock.nowMillis()), submittedNanos);
-            case ErrorCode.SESSION_EXPIRED -> connection.refuseSession(Refusal.SESSION_GONE, "its session has ended");
+            case ErrorCode.SESSION_EXPIRED -> {
+                connection.logClose(Refusal.SESSION_GONE, "its session has ended");
+                reportExpiry(connection, sessionId);
+            }
             case ErrorCode.SESSION_MOVED -> {
                 // Another attach came first. If that client's latest connection is this one, it is still open.
                 if (connection.channel.isOpen() && attempt < ATTACH_ATTEMPTS_MAX) {

@@ -652,27 +652,34 @@ public final class Sessions implements SessionListener {
                 session.doubtedMillis = session.lastHeardMillis;
                 expiry.add(session); // at the next look
             } else {
-                session.closing = true;
-                session.dismiss(); // the expiry may have to queue, and no reply may promise the client more time
-                Object address = session.wasConnectedHere() ? session.clientAddress : state.clientHost(session.id);
-                expire(session.id, session.attach, () -> // several members may ask, and only the first succeeds
-                        LOG.info("Expiring session 0x{}: no contact for {} ms; its last address was {}", Long.toHexString(session.id),
-                                session.timeoutMillis, address == null ? "not recorded" : address));
+                expireAsSilent(session);
             }
         }
     }
 
-    /** Orders the end of a session, unless its client comes again before that. */
-    public void expire(long sessionId, int attach) {
-        expire(sessionId, attach, () -> { });
+    private void expireAsSilent(LocalSession session) {
+        session.closing = true;
+        session.dismiss(); // the expiry may have to queue, and no reply may promise the client more time
+        Object address = session.wasConnectedHere() ? session.clientAddress : state.clientHost(session.id);
+        expire(session.id, session.attach, reply -> {
+            if (reply.err == ErrorCode.OK) { // several servers may ask, and only the first succeeds
+                LOG.info("Expiring session 0x{}: no contact for {} ms; its last address was {}", Long.toHexString(session.id),
+                        session.timeoutMillis, address == null ? "not recorded" : address);
+            }
+        });
     }
 
-    private void expire(long sessionId, int attach, Runnable succeeded) {
+    /** Orders the end of a session, unless its client comes again before that. */
+    public void expire(long sessionId, int attach) {
+        expire(sessionId, attach, reply -> { });
+    }
+
+    void expire(long sessionId, int attach, Pending done) {
         Pending applied = reply -> {
             if (reply.err == ErrorCode.OK) {
                 expiredCount++;
-                succeeded.run();
             }
+            done.onPlace(reply);
         };
         order.submit(applied, OpCode.EXPIRE_SESSION, sessionId, attach, 0, Identities.NONE.encoded(), NOTHING, 0, 0);
     }
