@@ -75,7 +75,7 @@ public final class Figures {
             Figure.metric("disk.free.bytes", Kind.GAUGE, "bytes", "Free space in `dataDir` or `dataLogDir`, whichever has less"),
             Figure.metric("disk.budget.used.percent", Kind.GAUGE, "",
                     "How full the fuller volume is, counting the [reserve and claims](operations.md#low-disk-space); 100 when it is low"),
-            Figure.metric("disk.low", Kind.GAUGE, "", "1 while low disk space blocks writes that add data"),
+            Figure.metric("disk.low", Kind.GAUGE, "", "1 while this server's disk is low, so that it steps out or writes that add data are rejected"),
             Figure.metric("memory.input.bytes", Kind.GAUGE, "bytes", "Memory for requests being received, and large unanswered ones"),
             Figure.metric("memory.input.limit.bytes", Kind.GAUGE, "bytes", "[Budget](settings.md#memory-budget) for input"),
             Figure.metric("memory.input.waiting", Kind.GAUGE, "connections", "Connections whose large request waits for memory"),

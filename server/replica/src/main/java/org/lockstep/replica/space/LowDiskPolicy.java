@@ -16,6 +16,7 @@ import org.lockstep.ensemble.core.MemberStatus;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.replica.settings.ReplicaSettings;
@@ -123,7 +124,8 @@ public final class LowDiskPolicy {
         FreeSpace space = freeSpace.get();
         announce(space);
         boolean stepsOut = space.isLow() && mayStepOut();
-        boolean isKeptIn = hasFailedToLeave(stepsOut);
+        // A member that was needed keeps its limit until it has left, because its successor may fail to join.
+        boolean isKeptIn = hasFailedToLeave(stepsOut) || isLeaving && imposed.isLow();
         impose(stepsOut && !isKeptIn ? DiskLevel.NORMAL : space.level(), space.isLow());
         instruct(space.isLow() ? new Input.LowDisk(stepsOut, mustStopFollowing(space)) : TAKE_PART);
         smallerState.announceSize();
@@ -190,8 +192,10 @@ public final class LowDiskPolicy {
 
     /** Counts members even if they are out of reach, because the broken link may be this server's. */
     private boolean othersHaveSpace() {
-        Stream<Integer> spares = current.core().standing().standbys().entrySet().stream()
-                .filter(standby -> standby.getKey() != selfId() && mayTakeOver(standby.getValue()))
+        Standing standing = current.core().standing();
+        boolean mayHaveSpare = standing.hasSpare() || !status().role().isInView(); // only members know who is ready
+        Stream<Integer> spares = standing.standbys().entrySet().stream()
+                .filter(standby -> mayHaveSpare && standby.getKey() != selfId() && mayTakeOver(standby.getValue()))
                 .map(standby -> standby.getKey());
         long ample = Stream.concat(otherMembers().map(MemberId::serverId), spares)
                 .distinct()
