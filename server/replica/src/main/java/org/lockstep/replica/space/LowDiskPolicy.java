@@ -195,18 +195,15 @@ public final class LowDiskPolicy {
         Standing standing = current.core().standing();
         boolean mayHaveSpare = standing.hasSpare() || !status().role().isInView(); // only members know who is ready
         Stream<Integer> spares = standing.standbys().entrySet().stream()
-                .filter(standby -> mayHaveSpare && standby.getKey() != selfId() && mayTakeOver(standby.getValue()))
-                .map(standby -> standby.getKey());
+                .filter(standby -> mayHaveSpare && StandbyReason.allowsSpare(standby.getValue()))
+                .map(standby -> standby.getKey())
+                .filter(serverId -> serverId != selfId());
         long ample = Stream.concat(otherMembers().map(MemberId::serverId), spares)
                 .distinct()
                 .filter(this::hasAmpleSpace)
                 .count();
         int majority = status().countedVoterIds().size() / 2 + 1;
         return ample >= Math.max(majority, current.core().minView());
-    }
-
-    private static boolean mayTakeOver(StandbyReason reason) {
-        return StandbyReason.allowsSpare(reason) && reason != StandbyReason.RELAPSED;
     }
 
     /** Releases up to 0.6.0 announce nothing, but report through the log once they are low. */
