@@ -85,6 +85,15 @@ class OneLowDiskTest {
         Await.until(sick, () -> status().contains("Server 3 is on standby: its disk is nearly full"));
         assertFalse(status().contains("one server may be restarted"));
 
+        ensemble.server(1).stop();
+        Await.view(first, "1,3");
+        ensemble.server(1).launch();
+        Await.until(sick, () -> {
+            assertTrue(tryCreate(), ensemble::logTails);
+            return ensemble.server(1).isServing();
+        });
+        Await.view(first, "1,2");
+
         leaveFree(EXHAUSTED_MEGABYTES);
         createUntilLogged(STOPPED);
         assertFalse(sick.isServing());

@@ -21,6 +21,10 @@ public record FreeSpace(DiskLevel level, long freeBytes, long unclaimedBytes, lo
         return unclaimedBytes / count >= reserveBytes;
     }
 
+    boolean hasHalfOfReserve() {
+        return level != DiskLevel.CRITICAL && !isExhausted() && freeBytes >= reserveBytes / 2;
+    }
+
     /** Whether the rest should be saved for the time when the ensemble needs this server. */
     boolean isExhausted() {
         return isLow() && unclaimedBytes < reserveBytes / 4;

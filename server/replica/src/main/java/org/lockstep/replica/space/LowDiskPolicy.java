@@ -126,7 +126,7 @@ public final class LowDiskPolicy {
         boolean stepsOut = space.isLow() && mayStepOut();
         // A member that was needed keeps its limit until it has left, because its successor may fail to join.
         boolean isKeptIn = hasFailedToLeave(stepsOut) || isLeaving && imposed.isLow();
-        impose(stepsOut && !isKeptIn ? DiskLevel.NORMAL : space.level(), space.isLow());
+        impose(stepsOut && !isKeptIn || standsInWithoutLimit(space) ? DiskLevel.NORMAL : space.level(), space.isLow());
         instruct(space.isLow() ? new Input.LowDisk(stepsOut, mustStopFollowing(space)) : TAKE_PART);
         smallerState.announceSize();
         if (instruction.stopsFollowing() && !isNeeded()) {
@@ -153,6 +153,15 @@ public final class LowDiskPolicy {
         }
         isLeaving = stepsOut && status().role().isInView();
         return isLeaving && now - leavingSince > LEAVE_TIMEOUT_NANOS;
+    }
+
+    /** A member's absence is usually short, so a server that had stepped out first spends half of its reserve. */
+    private boolean standsInWithoutLimit(FreeSpace space) {
+        return wasLow
+                && !imposed.isLow()
+                && space.hasHalfOfReserve()
+                && otherMembers().findAny().isPresent()
+                && otherMembers().allMatch(member -> hasAmpleSpace(member.serverId()));
     }
 
     private void impose(DiskLevel level, boolean isLow) {
