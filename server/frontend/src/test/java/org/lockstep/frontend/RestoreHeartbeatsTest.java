@@ -41,7 +41,7 @@ class RestoreHeartbeatsTest {
     void theClientHearsFromTheServerUntilItsWatchesAreSet() throws Exception {
         for (int i = 0; i < 10; i++) {
             long sent = sentCount();
-            rig.advance(RawClient.TIMEOUT_MILLIS / 2);
+            rig.advance(RawClient.TIMEOUT_MILLIS * 3 / 5); // a client waits for two thirds
             assertTrue(sentCount() > sent, "the client would time out");
         }
         server.longWrite(false);
