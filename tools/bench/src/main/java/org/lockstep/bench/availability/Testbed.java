@@ -263,7 +263,30 @@ final class Testbed implements Closeable {
     }
 
     boolean awaitComplete(Duration limit) throws IOException {
-        return Sleep.until(limit, POLL_MILLIS, this::isComplete);
+        return Sleep.until(limit, POLL_MILLIS, () -> {
+            restartRelapsed();
+            return isComplete();
+        });
+    }
+
+    /** A server that has failed in several rounds would stay on standby for minutes. A planned restart ends that. */
+    private void restartRelapsed() throws IOException {
+        for (int server : voters) {
+            if (isLockstep && metric(server, "zk_lockstep_standby_relapsed").equals("1")) {
+                service.log("restarting server %d, which is on standby after repeated faults", server + 1);
+                server(server).stop();
+                server(server).start();
+            }
+        }
+    }
+
+    /** As {@link Service#awaitHealthy}, after a fault that may be a server's second. */
+    void awaitHealthy() throws IOException {
+        Sleep.until(PATIENCE, POLL_MILLIS, () -> {
+            restartRelapsed();
+            return service.isServing() && service.isViewComplete();
+        });
+        service.awaitHealthy();
     }
 
     void requireComplete() throws IOException {

@@ -78,7 +78,7 @@ final class TurnTrial {
         }
         warmUp();
         for (Trial trial : trials) {
-            service.awaitHealthy();
+            testbed.awaitHealthy();
             switch (trial) {
                 case SINGLE_WRITER -> SingleWriter.warm(service);
                 case SICK_PAUSE -> takeTurns(trial, "pauses", turn -> latencies(turn, 99));
@@ -123,7 +123,7 @@ final class TurnTrial {
         for (int number : options.scenarios().turns()) {
             int victim = number == LEADER_TURN ? leader : (leader + number) % options.servers();
             measurement.run(new Turn(trial, name, victim, victim == leader ? "leader" : "follower"));
-            service.awaitHealthy();
+            testbed.awaitHealthy();
         }
     }
 
@@ -134,7 +134,7 @@ final class TurnTrial {
         long view = service.view();
         try (PacedClient client = PacedClient.reader(service.address(turn.victim()))) {
             HotZnode sick = measureSick(turn);
-            service.awaitHealthy();
+            testbed.awaitHealthy();
             service.log("%s, sick: %s, %d view changes", turn, sick.describe(), service.view() - view);
             for (int percent : percents) {
                 record(turn, "p" + percent + " of writes", calm.writeMillis(percent), sick.writeMillis(percent));

@@ -4,6 +4,7 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.Stat;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** What {@link Bystanders} saw in one measurement. A request lasts from its planned time to its reply or failure. */
 @NullMarked
 public final class Experience {
+    private static final int SLOW_MILLIS = 20;
+
     private final Histogram reads = new Histogram(3);
     private final Histogram writes = new Histogram(3);
     private final Map<Code, Integer> errors = new EnumMap<>(Code.class);
@@ -70,12 +73,15 @@ public final class Experience {
     public synchronized String toString() {
         return String.format(
                 Locale.ROOT,
-                "%d requests, errors %s; writes: p50 %.1f, p90 %.1f, p99 %.1f ms; reads: p99 %.1f, longest %.0f ms",
+                "%d requests, errors %s; writes: p50 %.1f, p90 %.1f, p99 %.1f ms, %d above %d ms;"
+                        + " reads: p99 %.1f, longest %.0f ms",
                 requests(),
                 errors,
                 writeMillis(50),
                 writeMillis(90),
                 writeMillis(99),
+                writes.getCountBetweenValues(TimeUnit.MILLISECONDS.toNanos(SLOW_MILLIS), Long.MAX_VALUE),
+                SLOW_MILLIS,
                 readMillis(99),
                 readMillis(100));
     }

@@ -199,7 +199,7 @@ public final class Service implements Closeable {
         return log.subpath(1, log.getNameCount() - 1).toString().replace('/', '-');
     }
 
-    private boolean isViewComplete() throws IOException {
+    public boolean isViewComplete() throws IOException {
         return metric("zk_lockstep_view_members").allMatch(members -> members == servers.size());
     }
 }
