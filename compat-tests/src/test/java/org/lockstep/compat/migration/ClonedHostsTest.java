@@ -124,6 +124,8 @@ class ClonedHostsTest {
         for (Host host : lab.production.subList(1, 3)) {
             Await.logged(host.server(), "connects from another host than " + first.address());
         }
+        original.server().stop();
+        original.server().start();
         assertFalse(copyOfFirst.server().log().contains("Connected to server"));
     }
 

@@ -1,11 +1,13 @@
 package org.lockstep.ensemble.tcp;
 
 import io.netty.channel.Channel;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.MemberId;
@@ -23,13 +25,17 @@ final class CopyGuard {
 
     private static final int LAST_CHECKED_VERSION = 6;
     private static final int REMEMBERED_MAX = 64;
+    private static final long DIRECT_PEER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final TcpTransport transport;
     private final Map<MemberId, String> objections = new LinkedHashMap<>();
     private final Set<Integer> probedIds = new HashSet<>();
+    private final long createdNanos;
+    private boolean hadDirectPeer;
 
     CopyGuard(TcpTransport transport) {
         this.transport = transport;
+        this.createdNanos = transport.nanoTime();
     }
 
     /** Why this process is refused; null if it is not. */
@@ -57,19 +63,42 @@ final class CopyGuard {
         }
     }
 
+    /** A peer is connected at the address where it is dialed. */
+    void onDirectPeer() {
+        hadDirectPeer = true;
+    }
+
     /**
-     * Whether a process must be reached at its listed address, where nobody was found, although it claims that address
-     * from another host. As in ZooKeeper, a server with a higher id need not be, so that it works behind one-way NAT.
+     * Refuses a process that claims its listed address from another host, so that it has to answer there. As in
+     * ZooKeeper, a server with a higher id need not, so that it works behind one-way NAT.
+     *
+     * @param vacantAt where the last dial of {@code listed} found nobody
+     * @return whether it was refused
      */
-    boolean needsCallback(Channel channel, Hello hello, PeerAddress listed, InetAddress vacantAt) {
+    boolean refuseUntilCalledBack(Channel channel, Hello hello, PeerAddress listed, @Nullable InetAddress vacantAt) {
+        InetAddress home = vacantAt != null ? vacantAt : NetUtil.createInetAddressFromIpAddressString(listed.host());
+        boolean isElsewhere = home != null
+                && !home.isLoopbackAddress()
+                && !home.isAnyLocalAddress()
+                && !home.equals(Sockets.remoteIp(channel));
         PeerAddress claimed = hello.address();
-        return listed.serverId() < transport.self().serverId()
-                && transport.hasDirectPeer() // or it may be this server that is behind NAT
-                && !vacantAt.isLoopbackAddress()
-                && !vacantAt.isAnyLocalAddress()
-                && !vacantAt.equals(Sockets.remoteIp(channel))
-                && claimed != null
-                && (claimed.equals(listed) || AnnouncedAddress.isWildcard(claimed));
+        boolean claimsHome = claimed != null && (claimed.equals(listed) || AnnouncedAddress.isWildcard(claimed));
+        if (!isElsewhere || !claimsHome || listed.serverId() > transport.self().serverId() || isBehindNat()) {
+            return false;
+        }
+        String why = "it claims to be server " + listed.serverId() + ", but connects from another host than " + listed
+                + ". It can join once it answers there. If it is a copy, give it the server.N lines of its own ensemble";
+        if (vacantAt == null) {
+            HelloReader.refuse(channel, Refusal.NOT_NEEDED, why); // normal for a host with several addresses
+        } else {
+            transport.refuse(channel, Refusal.DUPLICATE_ID, why);
+        }
+        return true;
+    }
+
+    /** Such a server may be unable to call anybody back, and every peer seems to come from another host. */
+    private boolean isBehindNat() {
+        return !hadDirectPeer && transport.nanoTime() - createdNanos > DIRECT_PEER_WAIT_NANOS;
     }
 
     /** Two live processes claim one id. Finds out which of them listens at the listed address, and keeps that one. */

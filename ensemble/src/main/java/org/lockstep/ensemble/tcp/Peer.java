@@ -147,8 +147,8 @@ final class Peer implements Dial.Outcome {
     }
 
     /** Whether the server is connected at the IP address where it is dialed, and not through NAT or a proxy. */
-    boolean isDirect() {
-        return connection() != null && (dialed || lastDial != null && Objects.equals(lastDial.ip(), Sockets.remoteIp(current.channel())));
+    private boolean isDirect() {
+        return dialed || lastDial != null && Objects.equals(lastDial.ip(), Sockets.remoteIp(current.channel()));
     }
 
     InetAddress unreachableAt() {
@@ -304,9 +304,7 @@ final class Peer implements Dial.Outcome {
             makeWait(channel, reader, hello);
         } else if (dial != null && dial.isHelloSent() && transport.self().serverId() < serverId()) {
             HelloReader.refuse(channel, Refusal.NOT_NEEDED, "a connection in the other direction is being set up");
-        } else if (vacantAt != null && transport.copies().needsCallback(channel, hello, ordered, vacantAt)) {
-            transport.refuse(channel, Refusal.DUPLICATE_ID, "it claims to be server " + serverId() + ", but connects from another host than "
-                    + ordered + ". It can join once it answers there. If it is a copy, give it the server.N lines of its own ensemble");
+        } else if (!guest && transport.copies().refuseUntilCalledBack(channel, hello, ordered, vacantAt)) {
             dial();
         } else {
             accept(channel, reader, hello);
@@ -393,6 +391,9 @@ final class Peer implements Dial.Outcome {
 
     private void begin(PeerConnection connection) {
         connection.setStarted();
+        if (isDirect()) {
+            transport.copies().onDirectPeer();
+        }
         unreachableAt = null;
         vacantAt = null;
         connectedAt = transport.nanoTime();

@@ -590,10 +590,6 @@ public final class TcpTransport implements Transport {
         return listener;
     }
 
-    boolean hasDirectPeer() {
-        return peers.values().stream().anyMatch(Peer::isDirect);
-    }
-
     CopyGuard copies() {
         return copies;
     }
