@@ -3,6 +3,7 @@ package org.lockstep.compat.crash;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.crash.SmallDiskServers.VALUE;
 
@@ -20,6 +21,7 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -143,6 +145,18 @@ class OneLowDiskTest {
         assertHasAllZnodes();
     }
 
+    @Test
+    @Tag("release")
+    void aReconfigThatNeedsAStoppedVoterIsRolledBack() throws Exception {
+        start(0, options -> {});
+        leaveFree(EXHAUSTED_MEGABYTES);
+        createUntilLogged(STOPPED);
+        var admin = cleanup.closeLater(new ZooKeeperAdmin(first.connectString(), TIMEOUT_MILLIS, event -> {}));
+
+        assertThrows(KeeperException.NewConfigNoQuorum.class, () -> admin.reconfigure(null, "2", null, -1, null));
+        assertTrue(tryCreate());
+    }
+
     private void outgrowAndShrink() throws Exception {
         leaveFree(GROWTH_MEGABYTES);
         while (!sick.log().contains(STOPPED)) {
@@ -166,6 +180,8 @@ class OneLowDiskTest {
                     .set("failureTimeout", "3000")
                     .set("checkpointMillis", "500")
                     .set("diskReserveBytes", "64m")
+                    .set("reconfigEnabled", "true")
+                    .set("skipACL", "yes")
                     .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS));
             if (options.serverId() == 3) {
                 disk.use(options);

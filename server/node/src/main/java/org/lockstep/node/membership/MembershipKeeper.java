@@ -209,7 +209,8 @@ public final class MembershipKeeper {
         } else if (inCharge && nanos - absentSinceNanos > ABSENT_NANOS_MAX) {
             LOG.warn(
                     "Reconfig rolled back: no majority of the new voters responded within {} s. Start them, each with the"
-                            + " current servers and itself in its configuration, and try again",
+                            + " current servers and itself in its configuration, and try again. A voter with a full disk"
+                            + " does not count",
                     TimeUnit.NANOSECONDS.toSeconds(ABSENT_NANOS_MAX));
             submit(new MembershipChange(ErrorCode.OK, now.version(), now.text(), now.inForce(), reconfigKind(replica)));
         }
@@ -232,9 +233,12 @@ public final class MembershipKeeper {
 
     /** A view needs a majority of the new voters, and one of them that votes already, to hand over the data. */
     private boolean hearsVoters(List<Integer> before, List<Integer> voters) {
-        return voters.stream().filter(replica.status()::hears).count() > voters.size() / 2
-                && voters.stream()
-                        .anyMatch(id -> before.contains(id) && replica.status().hears(id));
+        return voters.stream().filter(this::isAvailable).count() > voters.size() / 2
+                && voters.stream().anyMatch(id -> before.contains(id) && isAvailable(id));
+    }
+
+    private boolean isAvailable(int serverId) {
+        return replica.status().hears(serverId) && !replica.lowDisk().hasStopped(serverId);
     }
 
     private void compareLists(Membership now, ViewRecord decided, int rank) {
@@ -311,7 +315,8 @@ public final class MembershipKeeper {
         }
         if (!hearsVoters(voterIds, next)) {
             return "a majority of its voters must be running, and "
-                    + next.stream().filter(id -> !replica.status().hears(id)).toList() + " cannot be reached";
+                    + next.stream().filter(id -> !isAvailable(id)).toList() + " cannot be reached"
+                    + (next.stream().anyMatch(replica.lowDisk()::hasStopped) ? " or have a full disk" : "");
         }
         if (awaitsOthers()
                 && own.server(formerId).isPresent()

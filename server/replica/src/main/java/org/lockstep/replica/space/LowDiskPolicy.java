@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class LowDiskPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(LowDiskPolicy.class);
     private static final String KEY = "space";
+    private static final String STOPPED_KEY = "stoppedFollowing";
     private static final String AMPLE = "ample";
     private static final String LIMITED = "limited";
     private static final String LOW = "low";
@@ -63,6 +64,7 @@ public final class LowDiskPolicy {
     private String announced = "";
     private DiskLevel imposed = DiskLevel.NORMAL;
     private boolean wasLow;
+    private boolean blockedWrites;
     /** Whether the others have yet to learn that they may accept growth again. Only a serving server can tell them. */
     private boolean isLiftingLimit;
 
@@ -109,6 +111,12 @@ public final class LowDiskPolicy {
         return limitsAll ? measured : DiskLevel.NORMAL;
     }
 
+    /** Whether that server says that it has stopped following the log, so that it cannot join a view. */
+    public boolean hasStopped(int serverId) {
+        ServerSettings other = settings.announced(serverId);
+        return other != null && Boolean.parseBoolean(other.details().get(STOPPED_KEY));
+    }
+
     /** Acts on a new measurement without waiting for the next tick. */
     public void spaceChanged() {
         if (instructedCore != null) {
@@ -129,7 +137,13 @@ public final class LowDiskPolicy {
         impose(stepsOut && !isKeptIn || standsInWithoutLimit(space) ? DiskLevel.NORMAL : space.level(), space.isLow());
         instruct(space.isLow() ? new Input.LowDisk(stepsOut, mustStopFollowing(space)) : TAKE_PART);
         smallerState.announceSize();
-        if (instruction.stopsFollowing() && !isNeeded()) {
+        boolean blocksWrites = instruction.stopsFollowing() && isNeeded();
+        if (blocksWrites && !blockedWrites) {
+            LOG.error("Writes need this server, but its disk is full. Start the missing voters, free up space here, or"
+                    + " restart this server, which then uses the space of its file lockstep.reserve");
+        }
+        blockedWrites = blocksWrites;
+        if (instruction.stopsFollowing() && !blocksWrites) {
             smallerState.fetchIfItFits(reachableMembers(), space);
         } else {
             smallerState.cancel();
@@ -189,6 +203,9 @@ public final class LowDiskPolicy {
         if (!next.equals(core == instructedCore ? instruction : TAKE_PART)) {
             core.handle(next);
             current.scheduleTurn();
+        }
+        if (next.stopsFollowing() != instruction.stopsFollowing()) {
+            settings.announce(STOPPED_KEY, Boolean.toString(next.stopsFollowing()));
         }
         instructedCore = core;
         instruction = next;
