@@ -291,6 +291,10 @@ final class FrontendRig implements AutoCloseable {
             }
         }
 
+        void awaitWorkBehindLongWrite() throws InterruptedException {
+            await(() -> on(() -> !afterLongWrite.isEmpty()));
+        }
+
         /** Holds up the work that must wait for the end of a slot. */
         void longWrite(boolean value) {
             run(() -> {

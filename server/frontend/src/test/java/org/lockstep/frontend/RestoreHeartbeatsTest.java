@@ -28,7 +28,7 @@ class RestoreHeartbeatsTest {
         client = server.connect();
         server.longWrite(true);
         client.ask(OpCode.SET_WATCHES, RawClient.restoreBody("/missing-", WATCHES));
-        server.awaitQueued(client, 1);
+        server.awaitWorkBehindLongWrite();
     }
 
     @AfterEach
