@@ -37,9 +37,7 @@ public final class CatchUpPacing {
     private final MainLoop loop;
     private final Runnable retry;
     private final Map<Integer, Report> reports = new TreeMap<>();
-    /** When the allowance of each voter began. */
-    private final Map<Integer, Long> behindSince = new TreeMap<>();
-
+    private final Map<Integer, Allowance> allowances = new TreeMap<>();
     private long appliedBytes;
 
     private long sampledBytes;
@@ -56,6 +54,8 @@ public final class CatchUpPacing {
     private long passedAt;
     private boolean retryScheduled;
     private boolean logged;
+
+    private record Allowance(long beganAt, long usedNanos) {}
 
     private record Report(long bytesPerSecond, long receivedAt) {}
 
@@ -82,7 +82,7 @@ public final class CatchUpPacing {
             return;
         }
         long now = loop.nanoTime();
-        if (now - behindSince.computeIfAbsent(serverId, id -> now) > ALLOWANCE_NANOS) {
+        if (!chargeAllowance(serverId, now)) {
             if (reports.remove(serverId) != null && logged) {
                 LOG.warn(
                         "Server {} has not caught up in five minutes, so writes are no longer slowed for it."
@@ -102,10 +102,19 @@ public final class CatchUpPacing {
         updateRate(now);
     }
 
+    /** Charges the time for which a new report slows the writers. Returns whether any time is left. */
+    private boolean chargeAllowance(int serverId, long now) {
+        Allowance before = allowances.getOrDefault(serverId, new Allowance(now, 0));
+        Report last = reports.get(serverId);
+        long usedNanos = before.usedNanos() + (last == null ? REPORT_LIFETIME_NANOS : now - last.receivedAt());
+        allowances.put(serverId, new Allowance(before.beganAt(), usedNanos));
+        return usedNanos <= ALLOWANCE_NANOS;
+    }
+
     /** That server has joined the view. */
     public void onAdmitted(int serverId) {
         reports.remove(serverId);
-        behindSince.remove(serverId);
+        allowances.remove(serverId);
     }
 
     /** To be called about twice a second. */
@@ -118,7 +127,7 @@ public final class CatchUpPacing {
         sampledBytes = appliedBytes;
         sampledAt = now;
         reports.values().removeIf(report -> now - report.receivedAt() > REPORT_LIFETIME_NANOS);
-        behindSince.values().removeIf(since -> now - since > ALLOWANCE_RENEWAL_NANOS);
+        allowances.values().removeIf(allowance -> now - allowance.beganAt() > ALLOWANCE_RENEWAL_NANOS);
     }
 
     private void updateRate(long now) {

@@ -20,32 +20,40 @@ class CatchUpPacingTest {
 
     private final CatchUpPacing pacing = new CatchUpPacing(loop, () -> {});
 
-    /** After that time, the voter reports a rate far below the writers'. */
-    private boolean slowsWritesAfter(int minutes, int serverId) {
-        now += Duration.ofMinutes(minutes).toNanos();
+    private void pass(Duration time) {
+        now += time.toNanos();
         pacing.tick();
-        pacing.onReport(serverId, 2 << 20);
-        pacing.applied(100 << 20);
+    }
+
+    /** The voter reports a rate far below the writers' for that long. Returns whether they must wait at the end. */
+    private boolean staysBehind(int serverId, int minutes) {
+        for (int second = 0; second < 60 * minutes; second++) {
+            pass(Duration.ofSeconds(1));
+            pacing.onReport(serverId, 2 << 20);
+            pacing.applied(100 << 20);
+            pacing.tryPass();
+        }
         return !pacing.tryPass();
     }
 
     @Test
     void aVoterGetsFiveMinutesInAnHourEvenIfItRestarts() {
-        assertTrue(slowsWritesAfter(0, 3));
-        assertTrue(slowsWritesAfter(4, 3));
-        assertFalse(slowsWritesAfter(2, 3));
-        assertFalse(slowsWritesAfter(50, 3));
-        assertTrue(slowsWritesAfter(5, 3));
+        assertTrue(staysBehind(3, 2));
+        pass(Duration.ofMinutes(20));
+        assertTrue(staysBehind(3, 2));
+        assertFalse(staysBehind(3, 2));
+        assertFalse(staysBehind(3, 33));
+        assertTrue(staysBehind(3, 2));
     }
 
     @Test
     void eachVoterHasItsOwnAllowanceWhichJoiningRenews() {
-        assertTrue(slowsWritesAfter(0, 3));
-        assertTrue(slowsWritesAfter(6, 2));
-        assertFalse(slowsWritesAfter(1, 3));
+        assertFalse(staysBehind(3, 6));
+        assertTrue(staysBehind(2, 1));
+        assertFalse(staysBehind(3, 1));
 
         pacing.onAdmitted(3);
 
-        assertTrue(slowsWritesAfter(1, 3));
+        assertTrue(staysBehind(3, 1));
     }
 }
