@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.ensemble.sim.SickServerRun.Illness;
 import org.lockstep.fsync.FsyncPolicy;
@@ -118,6 +119,73 @@ class SickServerTest {
         new Sickness(outage.simulation, BUSY).spoilLinks(1, LinkQuality.LOSSY, Long.MAX_VALUE);
 
         outage.runUntil(() -> outage.members().equals(List.of(2, 3)));
+    }
+
+    @Test
+    void aRelapsedServerReplacesAMemberWithALowDisk() {
+        Outage outage = withRelapsedServer3();
+
+        outage.node(1).setLowDisk(true, false);
+        outage.runFor(SECOND);
+
+        assertEquals(List.of(2, 3), outage.members());
+    }
+
+    @Test
+    void rarePausesDoNotKeepARelapsedServerOutForEver() {
+        Outage outage = withRelapsedServer3();
+        outage.simulation.clients().fallSilent();
+
+        new Sickness(outage.simulation, BUSY).stutter(3, 100 * MILLI, 20 * SECOND, Long.MAX_VALUE);
+        outage.runFor(520 * SimConfig.FAILURE_TIMEOUT_NANOS);
+
+        assertEquals(List.of(1, 2, 3), outage.members());
+    }
+
+    @Test
+    void aStandbyWithALowDiskReplacesAFrozenMemberButNotOneThatPauses() {
+        Outage outage = new Outage(BUSY);
+        outage.node(3).setLowDisk(true, false);
+        outage.runFor(SECOND);
+        long views = outage.simulation.checker().views();
+
+        outage.node(2).pause(250 * MILLI);
+        outage.runFor(SECOND);
+        assertEquals(views, outage.simulation.checker().views());
+
+        outage.node(2).freeze();
+        outage.requireWrites(2 * SimConfig.FAILURE_TIMEOUT_NANOS, 2 * SECOND);
+    }
+
+    @Test
+    void aServerThatDropsLargePacketsLeavesEvenIfTheLagTimeoutIsLong() {
+        LongStream.rangeClosed(1, SEARCH_SEEDS).forEach(SickServerTest::dropLargePacketsAtTheStart);
+    }
+
+    @Tag("planted")
+    @Test
+    void theSimulatorFindsADeafServerThatExpelsAHealthyOne() {
+        PlantedCore.with(PlantedBug.DEAF_MEMBER_TOLERATED)
+                .assertFinds("the members are", SEARCH_SEEDS, SickServerTest::dropLargePacketsAtTheStart);
+    }
+
+    /** Server 1 has the lowest rank, so it would stay if its link counted as broken. */
+    private static void dropLargePacketsAtTheStart(long seed) {
+        SimConfig config = Outage.config(seed, 3, FsyncPolicy.DURABLE, PlantedBug.NONE);
+        Simulation simulation = new Simulation(config, null);
+        simulation.settings().setFailureTimeout(SECOND);
+        simulation.begin();
+        simulation.runUntil(SECOND);
+        simulation.clients().spread(List.of(2, 3));
+        long views = simulation.checker().views();
+
+        new Sickness(simulation, config).spoilLinks(1, LinkQuality.DROPS_LARGE, Long.MAX_VALUE);
+        simulation.runUntil(10 * SECOND);
+
+        ViewRecord view = simulation.checker().lastDecided();
+        if (view.memberOn(1) != null || simulation.checker().views() != views + 1) {
+            throw new SimulationFailure("the members are " + view.members() + " in view " + view.viewId());
+        }
     }
 
     @Test

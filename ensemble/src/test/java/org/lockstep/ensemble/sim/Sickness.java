@@ -93,7 +93,8 @@ final class Sickness {
         }
     }
 
-    private void stop(int victim) {
+    /** A planned restart. */
+    void stop(int victim) {
         SimNode node = simulation.node(victim);
         long process = node.process();
         node.input(process, core -> core.leave());

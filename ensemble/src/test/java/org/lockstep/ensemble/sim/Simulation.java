@@ -22,7 +22,7 @@ final class Simulation {
     private static final long TRUST_NANOS = 8 * SimConfig.SECOND;
 
     /** The longest that a voter stays on standby after a relapse. */
-    static final long RELAPSE_NANOS = 512 * SimConfig.FAILURE_TIMEOUT_NANOS;
+    private static final long RELAPSE_NANOS = 512 * SimConfig.FAILURE_TIMEOUT_NANOS;
 
     private final SimConfig config;
     private final SplittableRandom random;
@@ -159,16 +159,17 @@ final class Simulation {
                 nodes[1].applied().count, sequence);
     }
 
-    /** Such a voter serves meanwhile. */
+    /** Their wait is longer than the rest of the run, so in most seeds an operator ends it with a planned restart. */
     private void awaitRelapsedVoters() {
         long last = now + RELAPSE_NANOS;
-        for (long end = now; now <= end && !hasOneView(); runUntil(now + 50 * SimConfig.MILLI)) {
-            end = now < last && hasRelapsedVoter() ? now + TRUST_NANOS : end;
+        for (long end = now; now <= end && !hasOneView(); runUntil(now + SimConfig.SECOND)) {
+            List<Integer> relapsed = working().stream().distinct()
+                    .filter(id -> nodes[id].serves() && nodes[id].standbys().get(id) == StandbyReason.RELAPSED).toList();
+            end = now < last && !relapsed.isEmpty() ? now + TRUST_NANOS : end;
+            if (config.seed() % 11 != 0) {
+                relapsed.forEach(new Sickness(this, config)::stop);
+            }
         }
-    }
-
-    private boolean hasRelapsedVoter() {
-        return working().stream().anyMatch(id -> nodes[id].serves() && nodes[id].standbys().get(id) == StandbyReason.RELAPSED);
     }
 
     /**

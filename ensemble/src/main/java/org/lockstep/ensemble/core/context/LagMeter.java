@@ -58,8 +58,10 @@ public final class LagMeter {
      */
     private static final double HARM_FADE_NANOS = 30_000 * MILLI;
 
-    /** A young garbage collection or a large write may take this long. */
-    private static final long HARMLESS_NANOS = 20 * MILLI;
+    /** A young garbage collection or a large write may take this long, so such delays matter only if they are many. */
+    private static final long SHORT_DELAY_NANOS = 20 * MILLI;
+
+    private static final int SHORT_DELAY_DIVISOR = 3;
 
     private static final int HARM_TIMEOUTS = 2;
     private static final int HARM_FACTOR = 2;
@@ -84,10 +86,12 @@ public final class LagMeter {
         final RecentValues roundTrips = new RecentValues(ROUND_TRIP_PERIODS, 250 * MILLI, UNKNOWN, UNKNOWN, Math::min);
         final RecentValues hiccups = new RecentValues(HICCUP_PERIODS, HICCUP_PERIOD_NANOS, 0, 0, Math::max);
         long harm;
+        long harmlessAt;
         long messages;
         long unheard;
         long silence;
         long pingedAt;
+        long answeredAt;
 
         Server(long initialDelay) {
             delays = new RecentValues(DELAY_PERIODS, 1000 * MILLI, initialDelay, 0, Math::max);
@@ -106,6 +110,7 @@ public final class LagMeter {
 
         void advance(long clock, long step) {
             harm = (long) (harm / (1 + step / HARM_FADE_NANOS));
+            harmlessAt = harm < TIMEOUT_NANOS_MIN ? clock : harmlessAt;
             delays.advance(clock);
             hiccups.advance(clock);
             roundTrips.advance(clock);
@@ -211,6 +216,9 @@ public final class LagMeter {
         }
         if (isMember) {
             server.addDelay(server.silence - USUAL_SILENCE_NANOS);
+        } else if (context.relapses.hasRelapsed(serverId)) {
+            // It stays out for long, and must not seem free of the hiccups that all servers have.
+            server.hiccups.add(Math.min(server.silence - USUAL_SILENCE_NANOS, 2 * HICCUP_NANOS_MIN));
         }
     }
 
@@ -236,6 +244,7 @@ public final class LagMeter {
             context.out.send(from.serverId(), new Message.Ping(ping.sentAt(), true));
         } else if (context.now >= ping.sentAt()) {
             server(from.serverId()).roundTrips.add(context.now - ping.sentAt());
+            server(from.serverId()).answeredAt = context.awake.now();
         }
     }
 
@@ -247,8 +256,14 @@ public final class LagMeter {
     /** Adds to this member's harm, unless its distance or the usual delays of the others explain the wait. */
     public void blame(int serverId, ViewRecord view, long waitedNanos, long blamedNanos) {
         Server server = server(serverId);
-        long harmless = Math.max(HARMLESS_NANOS + server.distance(), usualDelayWithout(serverId, view));
-        server.harm += Math.max(0, Math.min(blamedNanos, waitedNanos - harmless));
+        long unexplained = waitedNanos - Math.max(server.distance(), usualDelayWithout(serverId, view));
+        long nanos = Math.max(0, Math.min(blamedNanos, unexplained));
+        server.harm += unexplained > SHORT_DELAY_NANOS ? nanos : nanos / SHORT_DELAY_DIVISOR;
+    }
+
+    /** For how long this member has had any harm worth mentioning. */
+    long harmAgeOf(int serverId) {
+        return tickedAt - server(serverId).harmlessAt;
     }
 
     /** Whether commits are often held up even without that server. */
@@ -312,6 +327,11 @@ public final class LagMeter {
     /** How long nothing has come from this server, although something should have. */
     public long silenceOf(int serverId) {
         return server(serverId).silence;
+    }
+
+    /** How long ago this server last answered a ping. */
+    public long unansweredNanos(int serverId) {
+        return context.awake.now() - server(serverId).answeredAt;
     }
 
     /** Whether this server, which need not be a member, has been silent for longer than a healthy one is. */

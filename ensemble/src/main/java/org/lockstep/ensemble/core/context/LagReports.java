@@ -101,8 +101,7 @@ public final class LagReports {
     }
 
     /**
-     * How many spares would be better members than one that has this wish. A stopping member takes any. One with a low
-     * disk remains a spare itself, so it would take turns with a spare that keeps failing.
+     * How many spares would be better members than one that has this wish. A stopping member takes any.
      */
     public int successorsFor(@Nullable StandbyReason wish) {
         if (wish == StandbyReason.LOW_DISK) {
@@ -114,9 +113,7 @@ public final class LagReports {
 
     private boolean isReliable(MemberId spare) {
         StandbyReason reason = of(spare.serverId(), spare.serverId());
-        return StandbyReason.allowsSpare(reason)
-                && reason != StandbyReason.RELAPSED
-                && !context.peers.hasFailedToJoin(spare);
+        return StandbyReason.allowsSpare(reason) && !context.peers.hasFailedToJoin(spare);
     }
 
     private boolean isFresh(long at) {

@@ -20,7 +20,9 @@ public final class Relapses {
     /** After a relapse the doubling period is this many times as long: 2 failure timeouts, then 64, 128 and so on. */
     private static final int RELAPSE_FACTOR = 16;
 
-    private static final int PERIOD_TIMEOUTS_MAX = 512;
+    /** That factor ends this long after the departure, so that rare pauses do not keep a voter out for ever. */
+    private static final int RELAPSE_TIMEOUTS_MAX = 512;
+
     private static final int DEPARTURES_MAX = 7;
 
     /** This many failure timeouts as a member cancel one departure. */
@@ -28,6 +30,9 @@ public final class Relapses {
 
     /** A process that has just joined is often slow for a while. */
     private static final int WARM_UP_TIMEOUTS = 10;
+
+    /** Harm that adds up faster than this comes from one stall, or from a longer round trip that is not known yet. */
+    private static final long SUDDEN_NANOS = 1_500_000_000;
 
     private final Context context;
     private final Map<Integer, Departures> voters = new TreeMap<>();
@@ -38,6 +43,7 @@ public final class Relapses {
     private static final class Departures {
         int exits;
         int demotions;
+        long leftAt;
         long outsideAt;
         long sickAt;
 
@@ -68,9 +74,10 @@ public final class Relapses {
         voters.keySet().removeIf(serverId -> !context.electorate.isToVote(serverId));
     }
 
-    /** Delays that have added up are a relapse already. A quick return would only repeat them all. */
+    /** Delays that have added up over time are a relapse already. A quick return would only repeat them all. */
     private boolean isChronic(MemberId member, ViewRecord view) {
-        return countOf(member.serverId()) == 1
+        return !hasRelapsed(member.serverId())
+                && context.lagMeter.harmAgeOf(member.serverId()) > SUDDEN_NANOS
                 && context.now - viewSince > timeouts(WARM_UP_TIMEOUTS)
                 && context.peers.isReachable(member)
                 && context.lagReports.isReported(member.serverId(), StandbyReason.BUSY, view);
@@ -86,6 +93,7 @@ public final class Relapses {
         }
         departures.outsideAt = context.now;
         departures.sickAt = context.now;
+        departures.leftAt = context.now;
     }
 
     /** Takes over the count of this server's previous incarnation. */
@@ -130,6 +138,10 @@ public final class Relapses {
         return departures == null ? 0 : departures.count();
     }
 
+    boolean hasRelapsed(int serverId) {
+        return countOf(serverId) > 1;
+    }
+
     /** How long that voter must at least be healthy before it returns. */
     public long periodOf(int serverId) {
         return timeouts(1 << Math.max(1, countOf(serverId)));
@@ -140,12 +152,13 @@ public final class Relapses {
      * are slow too, and they can demote one of their own only after a standby has returned.
      */
     public boolean keepsOut(int serverId, ViewRecord view) {
-        if (countOf(serverId) < 2) {
+        if (!hasRelapsed(serverId)) {
             return false;
         }
-        int factor = context.lagMeter.isSlowWithout(serverId, view) ? 1 : RELAPSE_FACTOR;
-        long period = Math.min(factor * periodOf(serverId), timeouts(PERIOD_TIMEOUTS_MAX));
-        return context.now - recordOf(serverId).sickAt < period;
+        Departures departures = recordOf(serverId);
+        boolean isRecent = context.now - departures.leftAt < timeouts(RELAPSE_TIMEOUTS_MAX);
+        int factor = isRecent && !context.lagMeter.isSlowWithout(serverId, view) ? RELAPSE_FACTOR : 1;
+        return context.now - departures.sickAt < factor * periodOf(serverId);
     }
 
     private long timeouts(int count) {

@@ -146,7 +146,23 @@ final class LagWatch {
         if (meter.isDistant(serverId, view.record())) {
             return StandbyReason.DISTANT;
         }
-        return meter.isHarmful(serverId, view.record()) || waited > 0 && hasHungDisk(rank) ? StandbyReason.BUSY : null;
+        boolean isStuck = waited > 0 && (hasHungDisk(rank) || receivesNothing(rank, waited));
+        return isStuck || meter.isHarmful(serverId, view.record()) ? StandbyReason.BUSY : null;
+    }
+
+    /**
+     * Whether that member is heard, but the next slot does not get through to it. This must not wait for a long lag
+     * timeout: after a failure timeout, that member would suspect the healthy sender.
+     */
+    private boolean receivesNothing(int rank, long waited) {
+        if (waited < context.options.failureTimeoutNanos() / 2 || rank == view.me() || !blocksHead(rank)) {
+            return false;
+        }
+        int serverId = view.serverId(rank);
+        int sender = Order.rank(head);
+        boolean senderSaysSo =
+                sender != view.me() && context.lagReports.of(view.serverId(sender), serverId) == StandbyReason.BUSY;
+        return meter.silenceOf(serverId) < waited / 2 && (senderSaysSo || meter.unansweredNanos(serverId) > waited / 2);
     }
 
     private boolean blocksHead(int rank) {
@@ -224,8 +240,11 @@ final class LagWatch {
                 : isEnough(out, 0) && context.electorate.keepsMember(view.record(), out);
     }
 
+    /** A spare with a low disk may refuse writes, so it is worth waiting out the failure timeout first. */
     private int replacements() {
-        return context.peers.spares().size();
+        return (int) context.peers.spares().stream()
+                .filter(spare -> context.lagReports.of(spare.serverId(), spare.serverId()) != StandbyReason.LOW_DISK)
+                .count();
     }
 
     private boolean isEnough(long out, int replacements) {
