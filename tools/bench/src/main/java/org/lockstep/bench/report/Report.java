@@ -54,8 +54,7 @@ public record Report(
                     ReportTopic.FSYNC_POLICIES,
                     ReportTopic.SIZES,
                     ReportTopic.FAR_STANDBY,
-                    ColumnTopic.FLEETS,
-                    ReportTopic.ILLNESSES)
+                    ColumnTopic.FLEETS)
             .map(Choice::word)
             .toList();
 
