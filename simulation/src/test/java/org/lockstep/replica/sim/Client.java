@@ -253,7 +253,7 @@ final class Client {
         WireLine on = connection;
         SimConfig config = simulation.config();
         boolean idles = config.hasLongLags() && number % 3 == 0 && world.now() < config.calmNanos();
-        world.after(idles ? config.calmNanos() - world.now() : world.some(config.thinkNanos()), () -> {
+        world.after(idles ? config.calmNanos() - world.now() : world.some(simulation.thinkNanos()), () -> {
             if (on == connection && !silent) {
                 askNow();
             }

@@ -26,7 +26,7 @@ class FrontendFaultTest {
                 "CLOSE_SESSION) {", "stays connected after its close", 2),
         READ_OVERTAKES_A_WRITE("Pipeline", "Request first = requireNonNull(queue.first());",
                 "Request first = queue.first();\n while (first.isSubmitted()) first = first.next();", "hears answer \\d+ before answer", 7),
-        WRITE_OVERTAKES_A_WAITING_READ("WriteStage", "if (readsMayLag(connection)) {", "if (false) {", "internal error", 25),
+        WRITE_OVERTAKES_A_WAITING_READ("WriteStage", "if (readsMayLag(connection)) {", "if (false) {", "internal error", 26),
         READ_BEHIND_ANY_OWN_WRITE("ReadStage", "connection.writeArrival == connection.channel.arrivalCount()",
                 "connection.writeArrival >= 0", "is read as of .*, when .* was known", 28);
 

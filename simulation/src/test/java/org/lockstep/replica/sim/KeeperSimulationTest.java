@@ -36,7 +36,7 @@ class KeeperSimulationTest {
                 "while (part.decodePart(in)) {",
                 "if (part.decodePart(in)) {",
                 "sees a part of",
-                6),
+                10),
         SOLE_VOTER_IGNORES_ITS_OBSERVER(
                 Mode.SOLE_VOTER,
                 "replica",

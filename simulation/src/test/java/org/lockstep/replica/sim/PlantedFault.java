@@ -21,7 +21,7 @@ enum PlantedFault {
             "a barrier at .* is over, and server \\d+ has not flushed", 5),
     TIE_TAKEN_FOR_A_MAJORITY("digest/Tally", "votes > 1 && 2 * votes > members", "2 * votes >= members",
             "discards a state that is not known to be wrong", 1),
-    STALE_LOG_ANSWERED("disk/LogSide", "old.stop();", "", "uses a log that is closed", 217),
+    STALE_LOG_ANSWERED("disk/LogSide", "old.stop();", "", "uses a log that is closed", 251),
     STATE_AHEAD_OF_ITS_LOG("disk/Checkpointer", "flushed.compareTo(currentPosition) >= 0", "true",
             "writes its state as of .*, and has not flushed its log", 1),
     READS_WAIT_FOR_NOTHING("view/FreshReads", "(wasLeased || isLeased()) ? NOTHING : awaited", "true ? NOTHING : NOTHING",
@@ -31,7 +31,7 @@ enum PlantedFault {
     OWN_SETTINGS_DECIDE_RESULTS("apply/StateViews", "settings == null ? null : optionsOf(settings)", "null", "has another state at", 1),
     BATCH_WITH_THE_OWN_WALL_CLOCK("intake/OwnBatches", "time.stamp()", "clock.timeMillis()", "has an mtime that is .* off", 4),
     MEDIAN_OF_THE_REACHABLE_VOTERS("clock/EnsembleClock", "voters - walls.size()", "walls.isEmpty() ? 1 : 0",
-            "has an mtime that is .* off", 69),
+            "has an mtime that is .* off", 82),
     FAILED_FLUSH_TAKEN_FOR_DONE(true, "order/TailFile", "channel.force(false);",
             "try {\n channel.force(false);\n } catch (IOException e) {\n return;\n }", "keeps an I/O error to itself", 3),
     PAGE_CACHE_TAKEN_FOR_THE_MEDIUM(true, "order/UnfoldedSlots", "tail.writeAgain();", "", "of its last slots the real log says", 20);

@@ -35,6 +35,7 @@ final class Simulation {
     private final List<Client> clients = new ArrayList<>();
     private final SessionLifetimes lifetimes = new SessionLifetimes(this);
     private long demotions;
+    private boolean isAwaitingWhole;
     private boolean coldCaches;
     private boolean hasRestoredDisks;
 
@@ -221,10 +222,17 @@ final class Simulation {
     /** Only a voter that has relapsed may take longer than {@link #MEND_NANOS}. */
     void awaitWhole() {
         long deadline = world.now() + MEND_NANOS + RELAPSE_TIMEOUTS_MAX * Timeouts.of(config).failureNanos();
+        isAwaitingWhole = true;
         while (!world.runTo(this::isWhole, MEND_NANOS)) {
             require(world.now() < deadline && counted().stream().anyMatch(Machine::hasRelapsed),
                     "no view of all after the faults have ended%n%s", this);
         }
+        isAwaitingWhole = false;
+    }
+
+    /** How long clients pause between requests. The minutes until a relapsed voter returns are cheaper to simulate with few. */
+    long thinkNanos() {
+        return isAwaitingWhole && counted().stream().anyMatch(Machine::hasRelapsed) ? 20 * World.SECOND : config.thinkNanos();
     }
 
     /** The faults have ended: every client is answered again and leaves, and then the states and histories are checked. */
