@@ -659,7 +659,7 @@ public final class Sessions implements SessionListener {
 
     private void expireAsSilent(LocalSession session) {
         session.closing = true;
-        session.dismiss(); // the expiry may have to queue, and no reply may promise the client more time
+        sessionEnding(session.id); // the expiry may have to queue, and no later reply may promise the client more time
         Object address = session.wasConnectedHere() ? session.clientAddress : state.clientHost(session.id);
         expire(session.id, session.attach, reply -> {
             if (reply.err == ErrorCode.OK) { // several servers may ask, and only the first succeeds
