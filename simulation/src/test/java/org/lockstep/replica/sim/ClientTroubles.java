@@ -57,8 +57,8 @@ final class ClientTroubles {
         if (scenario == Scenario.NO_SERVER_HAS_ROOM_FOR_A_RESTORE) {
             run.simulation.machine(3).overrides.budgets = Budgets.AMPLE;
         } else if (scenario == Scenario.A_LARGE_SESSION_EXPIRES) {
-run.machines.forEach(machine -> machine.overrides.options = ClientTroubles::withTinyHeap);
-}
+            run.machines.forEach(machine -> machine.overrides.options = ClientTroubles::withTinyHeap);
+        }
         run.simulation.runScript(() -> {
             scenario.script.accept(run);
             return null;
@@ -66,8 +66,18 @@ run.machines.forEach(machine -> machine.overrides.options = ClientTroubles::with
     }
 
     private static ReplicaOptions withTinyHeap(ReplicaOptions usual) {
-        return new ReplicaOptions(usual.policy(), usual.maxUnsyncedBytes(), usual.checkpointMillis(), usual.checkpointBytes(), usual.logKeptBytes(),
-                usual.outstandingMax(), usual.zxidsPerView(), usual.slotBytesMax(), usual.fsyncWarningMillis(), usual.localReads(), 1 << 16);
+        return new ReplicaOptions(
+                usual.policy(),
+                usual.maxUnsyncedBytes(),
+                usual.checkpointMillis(),
+                usual.checkpointBytes(),
+                usual.logKeptBytes(),
+                usual.outstandingMax(),
+                usual.zxidsPerView(),
+                usual.slotBytesMax(),
+                usual.fsyncWarningMillis(),
+                usual.localReads(),
+                1 << 16);
     }
 
     /** Each write queues one tiny event for each frozen client, which is the worst shape for their buffers. */

@@ -42,7 +42,13 @@ class ClientTroublesTest {
                 Scenario.NO_SERVER_HAS_ROOM_FOR_A_RESTORE,
                 OUTLIVES,
                 edit("frontend/session/Handshakes", "sessions.refused().isOverdue(sessionId)", "false")),
-        AN_ENDING_SESSION_CAN_BE_RESUMED(Scenario.A_LARGE_SESSION_EXPIRES, "resumed after it has lost ephemerals", edit("state/sessions/Session", "boolean isEnding() {", "boolean isEnding() { if (true) { return false; }")),
+        AN_ENDING_SESSION_CAN_BE_RESUMED(
+                Scenario.A_LARGE_SESSION_EXPIRES,
+                "resumed after it has lost ephemerals",
+                edit(
+                        "state/sessions/Session",
+                        "boolean isEnding() {",
+                        "boolean isEnding() { if (true) { return false; }")),
         AN_OUTAGE_RESTARTS_THE_TIMEOUT(
                 Scenario.DISKS_HANG_AFTER_A_DEATH,
                 OUTLIVES,
