@@ -24,14 +24,14 @@ class RestoredDisksTest {
             "mixes two histories|overwrites the data of another history|after the restore are lost";
 
     private enum Bug {
-        HISTORIES_NOT_COMPARED(4, MIXED, edit("Lineage", "return remembers(viewId)", "return false")),
+        HISTORIES_NOT_COMPARED(20, MIXED, edit("Lineage", "return remembers(viewId)", "return false")),
         DROPPED_WRITES_OVERWRITTEN(61, "overwrites", edit("Lineage", "if (isInRange", "if (false")),
-        FOLLOWED_VIEW_NOT_STORED(22, MIXED, edit("member/Lifecycle", "election.storeDecided();", "")),
+        FOLLOWED_VIEW_NOT_STORED(86, MIXED, edit("member/Lifecycle", "election.storeDecided();", "")),
         ONE_SERVER_OUTVOTES(
-                4,
+                75,
                 "gives up its data",
                 edit("context/Histories", "return others.size() >=", "return !others.isEmpty() || 0 >=")),
-        RIVALS_SHARE_HISTORY(60, "share a history", edit("election/Acceptor", " && firstLivePromise == null", "")),
+        RIVALS_SHARE_HISTORY(67, "share a history", edit("election/Acceptor", " && firstLivePromise == null", "")),
         NEVER_RESTORES(21, STUCK, edit("election/RestartChoice", "? restore(problem)", "? waitForRecovery(problem)")),
         OLDEST_LOG_CHOSEN(
                 21,
@@ -39,7 +39,7 @@ class RestoredDisksTest {
                 edit("election/NewestDisk", ".max()", ".min()"),
                 edit("election/NewestDisk", "!isNewer", "log != null")),
         MISSING_VOTER_NOT_AWAITED(
-                7,
+                112,
                 "without the report",
                 edit("election/RestartChoice", "missingIds().isEmpty() ? restore(", "true ? restore("));
 

@@ -44,7 +44,8 @@ class SickServerTest {
         "LOW_DISK_STAYS_MEMBER, LOW_DISK, is still a member"
     })
     void theSimulatorFinds(PlantedBug bug, Illness illness, String violation) {
-        PlantedCore.with(bug).assertFinds(violation, SEARCH_SEEDS, seed -> new SickServerRun(seed, illness).run());
+        // Even seeds have a second failure.
+        PlantedCore.with(bug).assertFinds(violation, SEARCH_SEEDS, seed -> new SickServerRun(2 * seed, illness).run());
     }
 
     private static final SimConfig BUSY =

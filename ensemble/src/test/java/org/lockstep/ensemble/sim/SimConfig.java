@@ -246,7 +246,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
             case FORWARDS_BEFORE_CLOSED, CLOSED_FORWARDS_KEPT -> withObserver();
             case LEASES_NOT_AWAITED, DISCONNECT_ENDS_LEASE -> withReads(EnumSet.of(Fault.PROXY_CLOSES));
             case LEASE_BY_OWN_TIMEOUT -> withReads(EnumSet.of(Fault.OTHER_SETTINGS, Fault.PROXY_CLOSES));
-            case DEMOTION_ENDS_LEASE, STANDBY_FORGETS_SENT_SLOTS, JOINERS_FORWARDS_KEPT, FENCE_AFTER_GAP -> sick();
+            case STANDBY_FORGETS_SENT_SLOTS, JOINERS_FORWARDS_KEPT, FENCE_AFTER_GAP -> sick();
             case OWN_FSYNC_POLICY -> with(false, EnumSet.of(Fault.OTHER_SETTINGS, Fault.POWER_ALL), 0, 10);
             default -> this;
         };

@@ -23,6 +23,7 @@ import org.lockstep.fsync.FsyncPolicy;
 @Tag("slow")
 class StandbyTest {
     private static final long SEEDS = Long.getLong("sim.standbySeeds", 100);
+    private static final long LEASE_SEEDS = 20;
 
     private Outage outage;
     private Simulation simulation;
@@ -96,6 +97,32 @@ class StandbyTest {
         assertEquals(views + 1, simulation.checker().views());
         assertEverybodyReports(Map.of(far, StandbyReason.DISTANT), 1, 2, 3);
         assertReturnsWithItsClients();
+    }
+
+    @Tag("planted")
+    @Test
+    void theSimulatorFindsADemotionThatEndsTheLease() {
+        PlantedCore.with(PlantedBug.DEMOTION_ENDS_LEASE)
+                .assertFinds(PlantedBugTest.STALE_READ, LEASE_SEEDS, StandbyTest::demoteADistantReader);
+    }
+
+    @Test
+    void aServerThatLearnsLateOfItsDemotionServesNoStaleRead() {
+        for (long seed = 1; seed <= LEASE_SEEDS; seed++) {
+            demoteADistantReader(seed);
+        }
+    }
+
+    /** It is far away from the start, so it has a long lease by the time that the others demote it. */
+    private static void demoteADistantReader(long seed) {
+        SimConfig config = SimConfig.sound(seed, 3, 0, FsyncPolicy.DURABLE)
+                .withStandby()
+                .withLoad(new SimConfig.Load(60 * MILLI, 2, 50, 2));
+        Simulation run = new Simulation(config, null);
+        new Sickness(run, config).moveAway(3, 40 * MILLI, Long.MAX_VALUE);
+        run.begin();
+        run.runUntil(8 * SECOND);
+        assertEquals(Map.of(3, StandbyReason.DISTANT), run.node(1).standbys());
     }
 
     @Test

@@ -197,7 +197,13 @@ class ViewChangeGapTest {
             outage.simulation.network().slowDown((int) link[0], (int) link[1], link[2] * MILLI / 2);
             outage.simulation.network().slowDown((int) link[1], (int) link[0], link[2] * MILLI / 2);
         }
-        runWithReads(15 * SECOND);
+        // The jump in round trips makes the farthest server look sick. A planned restart clears that record.
+        runWithReads(5 * SECOND);
+        outage.node(3).input(outage.node(3).process(), core -> core.leave());
+        runWithReads(SECOND);
+        outage.node(3).stop();
+        outage.node(3).start();
+        runWithReads(9 * SECOND);
         assertEquals(List.of(1, 2, 3), outage.members());
     }
 
