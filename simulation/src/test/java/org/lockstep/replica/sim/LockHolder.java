@@ -103,6 +103,8 @@ final class LockHolder {
     void freeze(int lastReads) {
         if (line != null) {
             line.dropsInput = true;
+            // A server that is short of memory gets to these reads late, and each renews the session.
+            line.frontend.onRequest(line.socket, () -> simulation.lifetimes().served(sessionId));
             line.socket.fillAfter(world.random().nextInt(2000));
             for (int i = 0; i < lastReads && line.isWelcome; i++) {
                 line.send(
@@ -211,10 +213,12 @@ final class LockHolder {
     }
 
     private final class Line extends ClientLine {
+        final SimFrontend frontend;
         boolean awaitsWatch;
 
         Line(SimFrontend frontend) {
             super(world);
+            this.frontend = frontend;
             socket = frontend.accept(this::written, () -> atClient(LockHolder.this::hangUp));
             frontend.onDeath(() -> atClient(LockHolder.this::hangUp));
             sendHandshake(0, timeoutMillis, sessionId);

@@ -2,7 +2,9 @@ package org.lockstep.replica.sim;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.lockstep.frontend.Frontend;
 import org.lockstep.frontend.SimFrontends;
@@ -35,6 +37,7 @@ final class SimFrontend {
     private final ViewListener viewListener;
     private final List<WireLine> lines = new ArrayList<>();
     private final List<Runnable> deathListeners = new ArrayList<>();
+    private final Map<Object, Runnable> requestListeners = new HashMap<>();
     private boolean isMember;
 
     SimFrontend(Simulation simulation, Machine machine, SimProcess process, Backend backend) {
@@ -78,6 +81,7 @@ final class SimFrontend {
             Object result = Proxies.pass(frontend.reception(), method, arguments);
             if (method.getName().equals("onRequest")) {
                 requireFreshClock();
+                requestListeners.getOrDefault(arguments[0], () -> {}).run();
             } else if (method.getName().equals("onClosed")) {
                 SimulationFailure.require(frontend.refusals().count(Refusal.INTERNAL_ERROR) == 0,
                         "a connection is closed after an internal error");
@@ -154,6 +158,11 @@ final class SimFrontend {
         long peakBytes = process.buffers().peakBytes();
         SimulationFailure.require(peakBytes <= budgetBytes + GROWING_BUFFER_BYTES, "the buffers of server %d take %d bytes, and its budget is %d",
                 process.machine().serverId(), peakBytes, budgetBytes);
+    }
+
+    /** Runs {@code listener} whenever the server takes in a request from that socket. */
+    void onRequest(SimSocket socket, Runnable listener) {
+        requestListeners.put(socket.pipeline().last(), listener);
     }
 
     void onDeath(Runnable listener) {
