@@ -27,7 +27,10 @@ class SickServerSimulationTest {
                 Kind.LOW_DISK, "a bystander's write fails", edit(POLICY, "&& othersHaveSpace()", "&& false")),
         A_LOW_SERVER_IS_NEVER_NEEDED(
                 SecondFault.HUNG_DISK, "no write completes", edit(POLICY, "return !viewWorks", "return false")),
-        THE_LIMIT_IS_NOT_LIFTED(SecondFault.CRASH, "growth stays refused", edit("frontend/admission/FullDisks", "heardMillis.remove(id) != null", "false")),
+        THE_LIMIT_IS_NOT_LIFTED(
+                SecondFault.CRASH,
+                "growth stays refused",
+                edit("frontend/admission/FullDisks", "heardMillis.remove(id) != null", "false")),
         THE_OTHERS_ALWAYS_HAVE_SPACE(
                 SecondFault.ALL_DISKS_FILL, "growth fills a member's disk", edit(POLICY, "&& othersHaveSpace()", ""));
 
