@@ -53,7 +53,6 @@ public record Report(
                     ReportTopic.REGIONS,
                     ReportTopic.FSYNC_POLICIES,
                     ReportTopic.SIZES,
-                    ReportTopic.FAR_STANDBY,
                     ColumnTopic.FLEETS)
             .map(Choice::word)
             .toList();
