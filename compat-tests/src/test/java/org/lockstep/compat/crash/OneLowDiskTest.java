@@ -114,6 +114,7 @@ class OneLowDiskTest {
         Await.until(sick, this::tryCreate);
         assertFalse(first.log().contains("no longer reports a full disk"), "the limit has lapsed, and was not lifted");
 
+        Await.until(sick, () -> !sick.isServing());
         freeSpace();
         Await.until(sick, sick::isServing);
         assertHasAllZnodes();
