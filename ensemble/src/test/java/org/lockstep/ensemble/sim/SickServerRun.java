@@ -81,9 +81,7 @@ final class SickServerRun {
         outage.requireWrites(SECOND, SICK_NANOS - 2 * SECOND);
 
         views = simulation.checker().views() - views;
-        // Four members need longer than two until each has been stalled.
-        int slowPercentMax = healthy.size() == 2 ? 1 : 3;
-        require(100 * slowAnswers <= slowPercentMax * answers, slowAnswers + " of " + answers + " writes were slow");
+        require(100 * slowAnswers <= answers, slowAnswers + " of " + answers + " writes were slow");
         require(views <= VIEW_CHANGES_MAX, "there were " + views + " view changes");
         require(dropsAtHealthyServers() == drops, "a healthy server dropped its clients");
         require(!outage.members().contains(sick), "the sick server is still a member");

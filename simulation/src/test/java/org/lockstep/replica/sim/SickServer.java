@@ -93,14 +93,10 @@ final class SickServer {
                 .flatMap(bystander -> bystander.takeLatencies().stream())
                 .sorted()
                 .toList();
-        // Among five voters, a lossy link can also get a healthy member demoted for a while.
-        boolean isHarder = kind == Kind.PACKET_LOSS && healthy.size() == 4;
-        int percentile = isHarder ? 97 : 99;
-        int viewChangesMax = isHarder ? VIEW_CHANGES_MAX + 2 : VIEW_CHANGES_MAX;
-        long latency = latencies.get(latencies.size() * percentile / 100);
-        String cost = "p%d %d ms, longest %d ms, %d view changes"
-                .formatted(percentile, latency / MILLI, latencies.get(latencies.size() - 1) / MILLI, viewChanges);
-        require(viewChanges <= viewChangesMax, "the sick server causes too many view changes: %s", cost);
+        long latency = latencies.get(latencies.size() * 99 / 100);
+        String cost = "p99 %d ms, longest %d ms, %d view changes"
+                .formatted(latency / MILLI, latencies.get(latencies.size() - 1) / MILLI, viewChanges);
+        require(viewChanges <= VIEW_CHANGES_MAX, "the sick server causes too many view changes: %s", cost);
         require(latency <= SLOW_NANOS, "the sick server slows the others' writes: %s", cost);
         return cost;
     }

@@ -109,21 +109,38 @@ final class LagWatch {
     }
 
     /**
-     * If a member that responds lacks a third member's slot, either end of their link may be at fault. That counts for
-     * little, so that better evidence decides, unless the link stays blocked and one of the two has to go.
+     * If a member that responds lacks a third member's slot, either end of their link may be at fault. An end that has
+     * another bad link gets the blame. Without such evidence the wait counts for little, unless the link stays blocked
+     * and one of the two has to go.
      */
     private void blameBlockers(long waited) {
         long step = context.awake.now() - checkedAt;
+        int sender = Order.rank(head);
         for (int rank = 0; rank < ranks; rank++) {
             if (blocksHead(rank)) {
                 boolean isCertain = isCertainlyAtFault(rank, waited);
                 if (isCertain) {
                     meter.noteDelay(view.serverId(rank), waited);
                 }
-                long blamed = isCertain || waited > RETRANSMISSION_NANOS ? step : step / DOUBTFUL_BLAME_DIVISOR;
-                meter.blame(view.serverId(rank), view.record(), waited, blamed);
+                boolean isReceiver = isCertain || isReportedByThird(rank, sender);
+                boolean isSender = !isReceiver && isReportedByThird(sender, rank);
+                boolean isDoubtful = !isReceiver && !isSender && waited <= RETRANSMISSION_NANOS;
+                long blamed = isDoubtful ? step / DOUBTFUL_BLAME_DIVISOR : step;
+                meter.blame(view.serverId(isSender ? sender : rank), view.record(), waited, blamed);
             }
         }
+    }
+
+    /** Whether a member that is at neither end of this link reports {@code end}. */
+    private boolean isReportedByThird(int end, int otherEnd) {
+        for (int rank = 0; rank < ranks; rank++) {
+            if (rank != end
+                    && rank != otherEnd
+                    && context.lagReports.of(view.serverId(rank), view.serverId(end)) == StandbyReason.BUSY) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether the cause lies in that member, or in its link with this one. Installing the view is no fault. */
