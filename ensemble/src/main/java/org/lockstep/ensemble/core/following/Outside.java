@@ -263,7 +263,8 @@ public final class Outside {
         if (outside instanceof Role.Waiting waiting) {
             return switch (waiting.reason()) {
                 case STARTING -> Role.START_CAUSE;
-                case LOW_DISK -> "its disk is too full to store more writes";
+                case LOW_DISK -> "its disk is too full to store more writes" + (onlyFollows() ? ""
+                        : "; if it has to replace a member, all writes stop unless what it has missed fits on that disk");
                 case FIRST_VIEW -> firstView.reason();
                 case CLONED_DISK -> context.clones.isClone(context.self) ? "it " + context.clones.problem(context.self) : role.cause();
                 case NO_MAJORITY, CUT_OFF, OTHER_HISTORY, OTHER_HISTORY_SERVES -> new ReachableVoters(context, decided).explain();
