@@ -190,6 +190,38 @@ class SickServerTest {
     }
 
     @Test
+    void failedAdmissionsBecomeRareAlthoughTheJoinerRestarts() {
+        crashInEveryAdmission();
+    }
+
+    @Tag("planted")
+    @Test
+    void theSimulatorFindsRestartsThatClearFailedAdmissions() {
+        PlantedCore.with(PlantedBug.RESTART_CLEARS_FAILED_JOINS)
+                .assertFinds("admissions failed", SickServerTest::crashInEveryAdmission);
+    }
+
+    /** The joiner has a new disk, so it cannot be kept on standby. */
+    private static void crashInEveryAdmission() {
+        Outage outage = new Outage(1, 3, FsyncPolicy.DURABLE, PlantedBug.NONE);
+        SimNode joiner = outage.node(3);
+        joiner.wipe();
+        joiner.setFsyncNanos(5 * MILLI);
+        int failures = 0;
+        for (long end = outage.simulation.now() + 30 * SECOND; outage.simulation.now() < end; failures++) {
+            outage.runFor(SECOND);
+            joiner.start();
+            outage.runUntil(joiner::isStaging);
+            joiner.kill(false);
+        }
+        if (failures > 14) {
+            throw new SimulationFailure(failures + " admissions failed");
+        }
+        joiner.start();
+        outage.runUntil(() -> outage.members().size() == 3);
+    }
+
+    @Test
     void aMemberWithALowDiskHandsOverOnlyToAStandbyThatHasSpace() {
         Outage outage = new Outage(BUSY);
         outage.standBy(3);

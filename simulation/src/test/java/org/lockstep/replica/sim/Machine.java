@@ -175,9 +175,8 @@ final class Machine {
         return observer;
     }
 
-    /** This ends before the final checks, because under a heavy load such a server never catches up. */
     boolean isSlow() {
-        return config.slowServer() == serverId && world.now() < config.endNanos();
+        return config.slowServer() == serverId;
     }
 
     boolean hasLongRequests() {

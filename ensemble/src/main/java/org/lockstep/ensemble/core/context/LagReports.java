@@ -66,6 +66,7 @@ public final class LagReports {
         peer.lagAt = context.now;
         if (isStopping(serverId)) {
             context.relapses.stops(serverId);
+            peer.forgetFailedJoins();
         }
         StandbyReason reason = report.reasons().get(context.self.serverId());
         if (reason != null && reason != StandbyReason.RELAPSED) {

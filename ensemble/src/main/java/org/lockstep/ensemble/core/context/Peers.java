@@ -126,6 +126,12 @@ public final class Peers {
         Peer(int serverId) {
             this.serverId = serverId;
         }
+
+        /** After an admission or a planned stop. A crash or a state copy makes the server no healthier. */
+        void forgetFailedJoins() {
+            joinDelay = joinDelay.after(0);
+            joinNotBefore = NEVER;
+        }
     }
 
     /** The peer on this server, or null. */
@@ -157,8 +163,6 @@ public final class Peers {
             peer.commitLimitNanos = 0;
             peer.answeredMeAt = NEVER;
             peer.joinAt = NEVER;
-            peer.joinDelay = context.options.doublingTimeout(JOIN_DELAY_TIMEOUTS_MAX);
-            peer.joinNotBefore = NEVER;
         }
         peer.heardAt = context.running.now();
         peer.isDisconnected = false;
@@ -178,7 +182,7 @@ public final class Peers {
         if (peer.status == null || peer.status.liveViewId() != viewId || peer.status.cutOff() != cutOff) {
             peer.status = new Message.Status(viewId, viewId, false, cutOff);
             peer.joinAt = NEVER;
-            peer.joinDelay = context.options.doublingTimeout(JOIN_DELAY_TIMEOUTS_MAX);
+            peer.forgetFailedJoins();
         }
         peer.statusAt = context.running.now();
     }
@@ -406,7 +410,7 @@ public final class Peers {
         }
     }
 
-    /** Whether {@link #joinFailed} was said of this process since it was last a member. */
+    /** Whether {@link #joinFailed} was said of this server since it was last a member. */
     public boolean hasFailedToJoin(MemberId joiner) {
         Peer peer = of(joiner.serverId());
         return peer != null && joiner.equals(peer.member) && peer.joinDelay.failures() > 0;

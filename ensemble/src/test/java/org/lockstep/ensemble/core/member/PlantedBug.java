@@ -130,6 +130,7 @@ public enum PlantedBug {
     DELAYS_NOT_ADDED_UP(edit("context/LagMeter", "long harm = server(serverId).harm;", "long harm = 0;")),
     FREEZES_ARE_HICCUPS(edit("context/LagMeter", "server.forgetDelays();", "")),
     DEAF_MEMBER_TOLERATED(edit("election/LagWatch", " || receivesNothing(rank, waited)", "")),
+    RESTART_CLEARS_FAILED_JOINS(edit("context/Peers", "peer.member = from;", "peer.member = from; peer.forgetFailedJoins();")),
     RELAPSE_RETURNS_SOON(edit("context/Relapses", "RELAPSE_FACTOR = 16", "RELAPSE_FACTOR = 1")),
     /** Only the sick server itself counts its departures. */
     CRASH_CLEARS_RECORD(edit("election/LagWatch", "context.relapses.keepsOut(serverId, view.record())", "false")),
