@@ -24,6 +24,13 @@ class ArchitectureTest {
     }
 
     @Test
+    void theRulesOfABallotNeedNoClockAndNoContext() {
+        noClasses().that().haveNameMatching(".*[.](Proposer|AcceptorRules)")
+                .should().dependOnClassesThat().resideInAnyPackage("..core.context..", "..core.time..", "..core.steady..")
+                .check(classes);
+    }
+
+    @Test
     void theCodecKnowsOnlyTheCoreAndTheJdk() {
         noClasses().that().resideInAPackage("org.lockstep.ensemble.codec..")
                 .should().dependOnClassesThat().resideOutsideOfPackages("org.lockstep.ensemble.codec..",

@@ -37,7 +37,7 @@ class InvariantsTest {
         LEASE_IS_BOUNDED(
                 "a lease lasts", "context/Leases", "lastAsked, time() + nanos)", "lastAsked, time() + 20 * nanos)"),
         ONE_VALUE_PER_BALLOT(
-                "chooses again", "election/Coordinator", "if (phase != Phase.GATHER)", "if (phase == Phase.STAGE)"),
+                "chooses again", "election/Coordinator", "if (phase() != Phase.GATHER)", "if (phase() == Phase.STAGE)"),
         JOINERS_HOLD_THE_BASE("joiners hold its base", PlantedBug.DECIDES_BEFORE_JOINER_READY.edits()),
         ACCEPTED_VIEW_IS_KEPT("ignores an accepted view", PlantedBug.ACCEPTED_IGNORED.edits()),
         MEMBERS_ARE_NOT_FED("is fed, but is a member", PlantedBug.JOINERS_FORWARDS_KEPT.edits()),

@@ -114,7 +114,7 @@ public final class Acceptor {
     }
 
     private boolean mayVote() {
-        return record.previous() == null || record.previous().mayVote(context.self);
+        return AcceptorRules.mayVote(record, context.self);
     }
 
     /** A prepare for {@link #viewId}; {@code active} is the live view, or null outside. */
@@ -133,11 +133,8 @@ public final class Acceptor {
         }
     }
 
-    /** No lower ballot may be answered, because this disk has promised a higher one, or may have done so and forgotten it. */
     private Ballot lowestAllowed(ActiveView active) {
-        boolean mayHaveForgotten = active == null && ViewRecord.allowsQuickChange(record.previous())
-                && record.previous().memberOf(context.self) != null;
-        return mayHaveForgotten && record.promised().round() <= Ballot.FIRST_ROUND ? Ballot.AFTER_FIRST_ROUND : record.promised();
+        return AcceptorRules.lowestAllowed(record, context.self, active != null);
     }
 
     private void seal(int from, Message.Prepare prepare, ActiveView active) {
@@ -178,17 +175,17 @@ public final class Acceptor {
         if (active != null && firstLivePromise == null) {
             firstLivePromise = ballot;
         }
-        if (active != null && ballot.round() == Ballot.FIRST_ROUND && ViewRecord.allowsQuickChange(record.previous())) {
-            remember(record.promise(ballot, report));
-        } else {
+        if (AcceptorRules.mustStorePromise(record, ballot, active != null)) {
             store(record.promise(ballot, report));
+        } else {
+            remember(record.promise(ballot, report));
         }
         updateLeases();
         answer(from);
     }
 
     /**
-     * Answers wait until the record is fsynced. A forgotten promise would let two ballots choose, and a forgotten acceptance would let
+     * Rule 3: answers wait until the record is fsynced. A forgotten promise would let two ballots choose, and a forgotten acceptance would let
      * a decided value be replaced.
      */
     private void store(AcceptorRecord next) {
@@ -197,11 +194,7 @@ public final class Acceptor {
     }
 
     private void remember(AcceptorRecord next) {
-        Invariants.check(next.promised().compareTo(record.promised()) >= 0, "the promise falls from %s to %s", record.promised(),
-                next.promised());
-        boolean hasReported = record.report() != null && !record.promised().equals(Ballot.NONE);
-        Invariants.check(!hasReported || record.report().equals(next.report()), "the report changes from %s to %s", record.report(),
-                next.report());
+        AcceptorRules.checkChange(record, next);
         record = next;
     }
 
@@ -243,18 +236,13 @@ public final class Acceptor {
         }
         if (ballot.compareTo(lowestAllowed(active)) < 0) {
             context.out.send(from, new Message.Refused(record.viewId(), lowestAllowed(active)));
-        } else if (ballot.equals(record.promised()) || isNewcomer(accept.value())) {
+        } else if (AcceptorRules.mayAccept(record, context.self, ballot, accept.value())) {
             accept(from, accept);
             updateLeases();
         } else if (mayVote()) {
             // Whoever accepts has sealed the view before: the accept is repeated until it is answered.
             onPrepare(from, new Message.Prepare(accept.viewId(), ballot, record.previous()), active);
         }
-    }
-
-    /** A disk that only the proposed view lists counts for the majority of that view, not of the one before. */
-    private boolean isNewcomer(ViewRecord value) {
-        return !mayVote() && value.listsDisk(context.self.serverId(), context.self.diskId());
     }
 
     /**

@@ -2,27 +2,22 @@ package org.lockstep.ensemble.core.election;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.EnsembleOptions;
-import org.lockstep.ensemble.core.Invariants;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.election.Proposer.Phase;
 import org.lockstep.ensemble.core.time.StallTimer;
 
 /**
  * One attempt to elect the successor of a view: gather promises, choose ({@link ViewChoice}), bring joiners to hold the base,
- * have the value accepted. Several may be under way at once; ballots keep them safe, back-off by rank keeps them few.
+ * have the value accepted. Several may be under way at once; {@link Proposer} keeps them safe, back-off by rank keeps them few.
  */
 final class Coordinator {
-    /** How far the attempt is. */
-    enum Phase { GATHER, STAGE, ACCEPT, DECIDED, OVER }
-
     private static final int ROUND_TIMEOUTS = 4;
 
     private final Context context;
@@ -31,13 +26,7 @@ final class Coordinator {
     private final ViewChoice choice;
     private final Deadlines deadlines;
     private final StallTimer withMajority;
-    private final Map<Integer, ViewChoice.Vote> votes = new TreeMap<>();
-    private final TreeSet<Integer> ready = new TreeSet<>();
-    private final Map<Integer, MemberId> accepted = new TreeMap<>();
-    private Phase phase = Phase.GATHER;
-    private ViewRecord value;
-    private List<MemberId> joiners = List.of();
-    private int attempt;
+    private final Proposer proposer;
     private long stageSince;
     private boolean ranOutOfTime;
     private boolean needsLaterRound;
@@ -50,6 +39,7 @@ final class Coordinator {
         this.previous = previous;
         this.ballot = ballot;
         this.choice = choice;
+        proposer = new Proposer(previous, ballot);
         deadlines = new Deadlines(context, earlierTimeouts);
         withMajority = new StallTimer(context.running::now);
         sendAll(sparesStandbys());
@@ -61,11 +51,11 @@ final class Coordinator {
     }
 
     Phase phase() {
-        return phase;
+        return proposer.phase();
     }
 
     ViewRecord value() {
-        return value;
+        return proposer.value();
     }
 
     /** Whether the attempt ended while it waited for a slow server. */
@@ -82,11 +72,8 @@ final class Coordinator {
         return previous == null ? 1 : previous.viewId() + 1;
     }
 
-    private void begin(Phase next) {
-        Invariants.check(phase == Phase.GATHER || phase == Phase.STAGE, "ballot %s chooses again in phase %s", ballot, phase);
-        Invariants.check(next != Phase.ACCEPT || ready.size() == joiners.size(),
-                "a view is proposed while only %s of %s joiners hold its base", ready.size(), joiners.size());
-        phase = next;
+    private void chooseAgain() {
+        proposer.withdraw();
         deadlines.phaseBegins();
     }
 
@@ -97,13 +84,13 @@ final class Coordinator {
     private void sendAll(boolean sparesStandbys) {
         sentAt = context.now;
         Message prepare = new Message.Prepare(viewId(), ballot, previous);
-        Message accept = phase == Phase.ACCEPT ? new Message.Accept(viewId(), ballot, value) : null;
+        Message accept = phase() == Phase.ACCEPT ? new Message.Accept(viewId(), ballot, value()) : null;
         for (int serverId : acceptors()) {
-            if (sparesStandbys && previous.memberOn(serverId) == null && !votes.containsKey(serverId)) {
+            if (sparesStandbys && previous.memberOn(serverId) == null && !proposer.hasPromised(serverId)) {
                 continue;
             }
-            boolean isAsked = accept != null && !accepted.containsKey(serverId) && !waitsForSource(serverId);
-            if (!isAsked || !votes.containsKey(serverId)) {
+            boolean isAsked = accept != null && !proposer.acceptedBy().contains(serverId) && !waitsForSource(serverId);
+            if (!isAsked || !proposer.hasPromised(serverId)) {
                 // Also to who has promised: it tells rivals that somebody is at work, however long joiners take.
                 context.out.send(serverId, prepare);
             }
@@ -111,21 +98,21 @@ final class Coordinator {
                 context.out.send(serverId, accept);
             }
         }
-        if (phase == Phase.STAGE) {
+        if (phase() == Phase.STAGE) {
             requestTransfers();
         }
     }
 
     private boolean sparesStandbys() {
-        if (phase == Phase.GATHER) {
+        if (phase() == Phase.GATHER) {
             return choice.membersSuffice() && !deadlines.areMembersLate();
         }
-        return promisesSuffice() && (phase == Phase.STAGE || !deadlines.areMembersLate());
+        return promisesSuffice() && (phase() == Phase.STAGE || !deadlines.areMembersLate());
     }
 
     /** Whether the voters that have promised can decide the value by themselves. */
     private boolean promisesSuffice() {
-        return value.origin() == ViewRecord.Origin.SURVIVORS && value.voters().equals(previous.voters()) && choice.membersSuffice();
+        return value().origin() == ViewRecord.Origin.SURVIVORS && value().voters().equals(previous.voters()) && choice.membersSuffice();
     }
 
     /**
@@ -134,26 +121,26 @@ final class Coordinator {
      * the view is decided. Every cut that can be decided therefore has a member that can begin it.
      */
     private boolean waitsForSource(int serverId) {
-        return isNewCut && serverId != value.source().serverId();
+        return isNewCut && serverId != value().source().serverId();
     }
 
     /** Those who vote on this view, and, when it is known, on the next. */
     private Set<Integer> acceptors() {
         Set<Integer> ids = new TreeSet<>(context.electorate.voterIds());
-        if (phase == Phase.ACCEPT) {
-            value.voters().forEach(voter -> ids.add(voter.serverId()));
+        if (phase() == Phase.ACCEPT) {
+            value().voters().forEach(voter -> ids.add(voter.serverId()));
         }
         return ids;
     }
 
     void tick() {
-        if (phase == Phase.DECIDED || phase == Phase.OVER) {
+        if (phase() == Phase.DECIDED || phase() == Phase.OVER) {
             return;
         }
         boolean awaitsNeededServer = awaitsNeededServer();
-        if (deadlines.isOwnDiskLate() || deadlines.isOver(awaitsNeededServer, phase == Phase.STAGE || isNewCut)) {
+        if (deadlines.isOwnDiskLate() || deadlines.isOver(awaitsNeededServer, phase() == Phase.STAGE || isNewCut)) {
             ranOutOfTime = awaitsNeededServer;
-            phase = Phase.OVER;
+            proposer.giveUp();
             return;
         }
         if (context.now - sentAt >= context.options.resendNanos()) {
@@ -164,19 +151,19 @@ final class Coordinator {
                 context.obstacles.announce(new Message.Obstacle(viewId(), obstacle()));
             }
         }
-        if (phase == Phase.GATHER) {
+        if (phase() == Phase.GATHER) {
             choose();
-        } else if (phase == Phase.STAGE && !awaitsNeededServer && (joinersAreLate() || joinersHaveStalled())) {
+        } else if (phase() == Phase.STAGE && !awaitsNeededServer && (joinersAreLate() || joinersHaveStalled())) {
             dropUnready();
         }
     }
 
     private String obstacle() {
-        if (phase == Phase.STAGE) {
-            return "servers " + joiners.stream().filter(this::isMissing).map(MemberId::serverId).toList()
-                    + " have not stored the catch-up data from server " + value.source().serverId() + " yet";
+        if (phase() == Phase.STAGE) {
+            return "servers " + proposer.joiners().stream().filter(proposer::isMissing).map(MemberId::serverId).toList()
+                    + " have not stored the catch-up data from server " + value().source().serverId() + " yet";
         }
-        return phase == Phase.GATHER ? choice.obstacle() : "only servers " + accepted.keySet() + " have accepted the view so far";
+        return phase() == Phase.GATHER ? choice.obstacle() : "only servers " + proposer.acceptedBy() + " have accepted the view so far";
     }
 
     /**
@@ -187,20 +174,17 @@ final class Coordinator {
         if (!context.peers.hearsMajority()) {
             return false;
         }
-        if (phase == Phase.ACCEPT) {
-            return !isNewCut || context.peers.hears(value.source());
+        if (phase() == Phase.ACCEPT) {
+            return !isNewCut || context.peers.hears(value().source());
         }
-        if (phase == Phase.GATHER) {
-            return !choice.isQuorum(votes.size()) || !votes.containsKey(context.self.serverId());
+        if (phase() == Phase.GATHER) {
+            return !choice.isQuorum(proposer.votes().size()) || !proposer.hasPromised(context.self.serverId());
         }
-        List<MemberId> rest = value.members().stream().filter(member -> !isMissing(member)).toList();
-        List<ViewChoice.Vote> promises = List.copyOf(votes.values());
-        return value.members().stream().allMatch(member -> context.peers.hears(member))
-                && (isMissing(value.source()) || choice.without(value, rest, promises) == null && !choice.hasSubstitute(value, promises));
-    }
-
-    private boolean isMissing(MemberId member) {
-        return joiners.contains(member) && !ready.contains(member.serverId());
+        List<MemberId> rest = value().members().stream().filter(member -> !proposer.isMissing(member)).toList();
+        List<ViewChoice.Vote> promises = proposer.votes();
+        return value().members().stream().allMatch(member -> context.peers.hears(member))
+                && (proposer.isMissing(value().source())
+                        || choice.without(value(), rest, promises) == null && !choice.hasSubstitute(value(), promises));
     }
 
     /**
@@ -211,27 +195,26 @@ final class Coordinator {
     private boolean joinersAreLate() {
         long timeoutNanos = context.options.failureTimeoutNanos();
         return deadlines.waitedInPhaseNanos() > timeoutNanos && (deadlines.waitedNanos() > 2 * timeoutNanos
-                || joiners.stream().noneMatch(joiner -> isMissing(joiner) && context.peers.hasFailedToJoin(joiner)));
+                || proposer.joiners().stream().noneMatch(joiner -> proposer.isMissing(joiner) && context.peers.hasFailedToJoin(joiner)));
     }
 
     /** Whether only joiners that have fallen silent are missing, and the view can go on without them. A second try gets more time. */
     private boolean joinersHaveStalled() {
-        List<MemberId> missing = joiners.stream().filter(this::isMissing).toList();
-        return value.origin() == ViewRecord.Origin.SURVIVORS && value.members().size() - missing.size() >= context.electorate.minView()
+        List<MemberId> missing = proposer.joiners().stream().filter(proposer::isMissing).toList();
+        return value().origin() == ViewRecord.Origin.SURVIVORS && value().members().size() - missing.size() >= context.electorate.minView()
                 && missing.stream().allMatch(joiner -> context.lagMeter.isStalled(joiner.serverId(), previous)
                         && !context.peers.hasFailedToJoin(joiner));
     }
 
     void onPromise(MemberId from, Message.Promise promise) {
-        if (!promise.ballot().equals(ballot) || previous != null && !previous.mayVote(from)) {
+        ViewChoice.Vote vote = new ViewChoice.Vote(from, promise);
+        if (!proposer.addPromise(vote)) {
             return;
         }
-        ViewChoice.Vote vote = new ViewChoice.Vote(from, promise);
-        votes.put(from.serverId(), vote);
         if (from.equals(context.self)) {
             deadlines.ownPromise();
         }
-        if (choice.isQuorum(votes.size())) {
+        if (choice.isQuorum(proposer.votes().size())) {
             deadlines.majorityPromised();
         }
         reconsider(vote);
@@ -241,19 +224,19 @@ final class Coordinator {
     /** A promise has come after the choice. While staging, nothing is proposed yet, so this ballot may still choose again. */
     private void reconsider(ViewChoice.Vote vote) {
         // A cut that nobody has accepted gives way to a promise that would lose fewer writes.
-        boolean losesWrites = isNewCut && choice.outdates(vote, value);
-        if (phase == Phase.STAGE) {
+        boolean losesWrites = isNewCut && choice.outdates(vote, value());
+        if (phase() == Phase.STAGE) {
             // A joiner that has accepted a cut cannot copy a state for another value.
-            boolean mayBeStuck = vote.promise().accepted() != null && isMissing(vote.from()) && awaitsNeededServer();
+            boolean mayBeStuck = vote.promise().accepted() != null && proposer.isMissing(vote.from()) && awaitsNeededServer();
             if (losesWrites || mayBeStuck) {
                 isNewCut = false;
-                begin(Phase.GATHER);
+                chooseAgain();
             }
-        } else if (phase == Phase.ACCEPT && isNewCut) {
-            boolean isSource = vote.from().serverId() == value.source().serverId();
-            boolean sourceRestarted = isSource && !vote.from().equals(value.source());
+        } else if (phase() == Phase.ACCEPT && isNewCut) {
+            boolean isSource = vote.from().serverId() == value().source().serverId();
+            boolean sourceRestarted = isSource && !vote.from().equals(value().source());
             if (sourceRestarted || losesWrites && (isSource || vote.isLive())) {
-                phase = Phase.OVER;
+                proposer.giveUp();
             }
         }
     }
@@ -263,77 +246,62 @@ final class Coordinator {
         boolean isOnlyTheRound = promised.equals(Ballot.AFTER_FIRST_ROUND);
         if (promised.compareTo(ballot) > 0 && !(isOnlyTheRound && sparesStandbys())) {
             needsLaterRound = isOnlyTheRound;
-            phase = Phase.OVER;
+            proposer.giveUp();
         }
     }
 
     private void choose() {
-        if (phase != Phase.GATHER) {
+        if (phase() != Phase.GATHER) {
             return;
         }
-        ViewChoice.Proposal proposal = choice.choose(List.copyOf(votes.values()), deadlines.waitedNanos(), deadlines.lateNanos());
+        ViewChoice.Proposal proposal = choice.choose(proposer.votes(), deadlines.waitedNanos(), deadlines.lateNanos());
         if (proposal == null) {
             return;
         }
         if (proposal.yields()) {
-            phase = Phase.OVER;
+            proposer.giveUp();
             return;
         }
         ViewRecord chosen = proposal.value();
-        boolean isNew = votes.values().stream().allMatch(vote -> vote.promise().accepted() == null);
-        Invariants.check(isNew || votes.values().stream().anyMatch(vote -> chosen.equals(vote.promise().accepted())),
-                "ballot %s ignores an accepted view, and chooses %s", ballot, chosen);
+        boolean isNew = proposer.checkChoice(chosen);
         isNewCut = isNew && chosen.origin() == ViewRecord.Origin.RESTART_CUT;
         propose(chosen, proposal.joiners());
     }
 
     private void propose(ViewRecord proposed, List<MemberId> needStaging) {
-        value = proposed;
-        joiners = needStaging;
-        attempt++;
-        ready.clear();
-        if (joiners.isEmpty()) {
-            begin(Phase.ACCEPT);
-        } else {
-            // Every joiner must hold the base first, so that a decided view can serve without its survivors.
-            begin(Phase.STAGE);
-            stageSince = context.now;
-        }
+        proposer.choose(proposed, needStaging);
+        deadlines.phaseBegins();
+        stageSince = context.now;
         sendAll(sparesStandbys());
     }
 
     private void requestTransfers() {
-        for (MemberId joiner : joiners) {
-            if (!ready.contains(joiner.serverId())) {
-                context.out.send(value.source().serverId(),
-                        new Message.TransferRequest(ballot, attempt, value, joiner.serverId()));
+        for (MemberId joiner : proposer.joiners()) {
+            if (proposer.isMissing(joiner)) {
+                context.out.send(value().source().serverId(),
+                        new Message.TransferRequest(ballot, proposer.attempt(), value(), joiner.serverId()));
             }
         }
     }
 
-    /** Nothing is accepted before each joiner holds the base, flushed: a decided view's members hold its base. */
     void onJoinReady(MemberId from, Message.JoinReady message) {
-        if (phase != Phase.STAGE || !message.ballot().equals(ballot) || message.attempt() != attempt || !joiners.contains(from)) {
-            return;
-        }
-        ready.add(from.serverId());
-        if (ready.size() == joiners.size()) {
-            begin(Phase.ACCEPT);
+        if (proposer.addReady(from, message)) {
+            deadlines.phaseBegins();
             sendAll(sparesStandbys());
         }
     }
 
     /** Goes on without the joiners that are not ready: the value is not proposed yet, so it may still be another. */
     private void dropUnready() {
-        if (isMissing(value.source())) {
+        if (proposer.isMissing(value().source())) {
             return; // nobody can join before the source has got what it lacks
         }
         List<MemberId> members = new ArrayList<>();
         List<MemberId> kept = new ArrayList<>();
         boolean waitedInFull = joinersAreLate();
-        for (MemberId member : value.members()) {
-            boolean joins = joiners.contains(member);
-            if (!joins || ready.contains(member.serverId())) {
+        for (MemberId member : value().members()) {
+            boolean joins = proposer.joiners().contains(member);
+            if (!proposer.isMissing(member)) {
                 members.add(member);
                 if (joins) {
                     kept.add(member);
@@ -349,46 +317,20 @@ final class Coordinator {
                         + "failureTimeout");
             }
         }
-        ViewRecord fewer = choice.without(value, members, List.copyOf(votes.values()));
+        ViewRecord fewer = choice.without(value(), members, proposer.votes());
         if (fewer != null) {
             propose(fewer, kept);
-        } else if (value.origin() == ViewRecord.Origin.SURVIVORS) {
-            begin(Phase.GATHER); // a suspected member may take the joiner's place
+        } else if (value().origin() == ViewRecord.Origin.SURVIVORS) {
+            chooseAgain(); // a suspected member may take the joiner's place
         } else {
-            phase = Phase.OVER;
+            proposer.giveUp();
         }
     }
 
-    /**
-     * Decided when a majority of the old voters and one of the new have it on the medium; the first view: when every member
-     * has.
-     */
     void onAccepted(MemberId from, Message.Accepted message) {
-        if (phase != Phase.ACCEPT || !message.ballot().equals(ballot)) {
-            return;
-        }
-        accepted.put(from.serverId(), from);
-        if (isDecided()) {
-            phase = Phase.DECIDED;
-        } else if (isNewCut) {
+        if (proposer.addAcceptance(from, message) && phase() == Phase.ACCEPT && isNewCut) {
             isNewCut = false;
             sendAll(false);
         }
-    }
-
-    private boolean isDecided() {
-        if (previous == null) {
-            return count(value) == value.members().size();
-        }
-        // A coordinator that has not heard of a change of voters asks only the old ones, and could decide another successor.
-        return count(previous) >= previous.majority() && count(value) >= value.majority();
-    }
-
-    private int count(ViewRecord view) {
-        int count = 0;
-        for (MemberId member : accepted.values()) {
-            count += view.mayVote(member) ? 1 : 0;
-        }
-        return count;
     }
 }

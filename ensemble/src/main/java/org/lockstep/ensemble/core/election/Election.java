@@ -104,12 +104,12 @@ public final class Election {
 
     /** The view that the own attempt has decided, or null. */
     public ViewRecord decided() {
-        return coordinator != null && coordinator.phase() == Coordinator.Phase.DECIDED ? coordinator.value() : null;
+        return coordinator != null && coordinator.phase() == Proposer.Phase.DECIDED ? coordinator.value() : null;
     }
 
     /** Whether the own attempt has failed, so that the next should wait; says so once. */
     public boolean takeFailure() {
-        if (coordinator == null || coordinator.phase() != Coordinator.Phase.OVER) {
+        if (coordinator == null || coordinator.phase() != Proposer.Phase.OVER) {
             return false;
         }
         timeouts += coordinator.ranOutOfTime() ? 1 : 0;

@@ -96,9 +96,9 @@ public final class ViewChoice {
         if (!isQuorum(votes.size())) {
             return null;
         }
-        Vote accepted = highestAccepted(votes);
+        ViewRecord accepted = Proposer.highestAccepted(votes);
         if (accepted != null) {
-            return new Proposal(accepted.promise().accepted(), List.of());
+            return new Proposal(accepted, List.of());
         }
         boolean patient = waitedNanos < context.options.failureTimeoutNanos();
         if (previous == null) {
@@ -120,7 +120,7 @@ public final class ViewChoice {
 
     /** Whether this many promises allow a choice. */
     boolean isQuorum(int promises) {
-        return promises >= (previous == null ? context.options.bootstrapExpect() : previous.majority());
+        return promises >= Proposer.quorum(previous, context.options.bootstrapExpect());
     }
 
     /** Whether this promise offers writes that {@code cut} drops. */
@@ -157,11 +157,6 @@ public final class ViewChoice {
         return Stream.concat(outside.stream(), votes.stream().filter(this::livedInPrevious).map(Vote::from))
                 .anyMatch(member -> value.memberOn(member.serverId()) == null && context.peers.isReachable(member)
                         && !isStopping(member) && value.voters().stream().anyMatch(voter -> voter.serverId() == member.serverId()));
-    }
-
-    private static Vote highestAccepted(List<Vote> votes) {
-        return votes.stream().filter(vote -> vote.promise().accepted() != null)
-                .max(Comparator.comparing(vote -> vote.promise().acceptedBallot())).orElse(null);
     }
 
     private boolean livedInPrevious(Vote vote) {

@@ -29,14 +29,16 @@ public enum PlantedBug {
             edit("election/Coordinator", "losesWrites || mayBeStuck", "losesWrites")),
     PROMISE_NOT_STORED(edit("election/Acceptor", "store(record.promise(ballot, report));", "record = record.promise(ballot, report);")),
     /** A restarted member answers in the first round, although it has not stored what it promised there. */
-    FIRST_ROUND_NOT_REFUSED(edit("election/Acceptor", "return mayHaveForgotten &&", "return false &&")),
+    FIRST_ROUND_NOT_REFUSED(edit("election/AcceptorRules", "return mayHaveForgotten &&", "return false &&")),
     ACCEPT_NOT_STORED(edit("election/Acceptor", "store(record.accept(", "record = (record.accept(")),
     WIPED_DISK_VOTES(
             edit("ViewRecord", "listsDisk(process.serverId(), process.diskId())",
                     "voters.stream().anyMatch(voter -> voter.serverId() == process.serverId())")),
-    DECIDES_BEFORE_JOINER_READY(edit("election/Coordinator", "begin(Phase.STAGE);", "begin(Phase.ACCEPT); requestTransfers();")),
+    DECIDES_BEFORE_JOINER_READY(
+            edit("election/Proposer", "Phase.ACCEPT : Phase.STAGE", "Phase.ACCEPT : Phase.ACCEPT"),
+            edit("election/Coordinator", "stageSince = context.now;", "stageSince = context.now; requestTransfers();")),
     /** Other voters decide on their own that they are the voters. */
-    OLD_VOTERS_NOT_ASKED(edit("election/Coordinator", "count(previous) >= previous.majority()", "true")),
+    OLD_VOTERS_NOT_ASKED(edit("election/Proposer", "count(previous) >= previous.majority()", "true")),
     /** Messages from servers outside the roster are dropped. */
     GUESTS_IGNORED(edit("member/EnsembleMember", "!context.peers.addGuest(from.serverId())", "true")),
     /** In the simulated server: it stays at feature level 1, where a voter that has never caught up raises the majority. */
@@ -120,9 +122,9 @@ public enum PlantedBug {
     /** A cut is accepted although its source has followed a returning member past it. */
     SOURCE_PASSES_CUT(
             edit("election/Acceptor", "accept.value().origin() == ViewRecord.Origin.RESTART_CUT", "false"),
-            edit("election/Coordinator", "serverId != value.source().serverId()", "false")),
+            edit("election/Coordinator", "serverId != value().source().serverId()", "false")),
     /** A cut goes ahead although a member has returned with the writes that it drops. */
-    CUT_IGNORES_RETURN(edit("election/Coordinator", "choice.outdates(vote, value)", "false")),
+    CUT_IGNORES_RETURN(edit("election/Coordinator", "choice.outdates(vote, value())", "false")),
     /** A member is demoted for a pause although the others pause just as much. */
     DEMOTIONS_ALWAYS_GAIN(
             edit("context/LagMeter", "long hiccup = hiccupWithout(serverId, view);", "if (true) { return shortest; } long hiccup = 0;")),
