@@ -147,7 +147,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full; free up space or delete znodes"
-          description: "If the other voters have ample space, this server steps out and the ensemble has one spare fewer. Otherwise all servers reject writes that add data. `lockstep status` shows which."
+          description: "If the other voters have ample space, this server steps out; once it has stopped serving, the data can outgrow it, and one more failure can stop all writes. Otherwise all servers reject writes that add data. `lockstep status` shows which."
       - alert: DamagedFilesSetAside
         expr: lockstep_storage_set_aside > 0
         labels: {severity: warning}

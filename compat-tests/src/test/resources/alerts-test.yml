@@ -350,7 +350,7 @@ tests:
           - exp_labels: {severity: critical, job: zk, instance: a}
             exp_annotations:
               summary: "The disk of a is nearly full; free up space or delete znodes"
-              description: "If the other voters have ample space, this server steps out and the ensemble has one spare fewer. Otherwise all servers reject writes that add data. `lockstep status` shows which."
+              description: "If the other voters have ample space, this server steps out; once it has stopped serving, the data can outgrow it, and one more failure can stop all writes. Otherwise all servers reject writes that add data. `lockstep status` shows which."
   - name: files are quarantined
     interval: 1m
     input_series:

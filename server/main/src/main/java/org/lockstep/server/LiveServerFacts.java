@@ -105,7 +105,7 @@ final class LiveServerFacts implements ServerFacts {
             return new EnsembleStatus(config.get().serverId(), Role.CUT_OFF, 0, List.of(), List.of(), List.of(),
                     List.of(), -1);
         }
-        return EnsembleStatus.of(replica.status(), config.get().ensemble());
+        return EnsembleStatus.of(replica.status(), replica.lowDisk()::hasStopped, config.get().ensemble());
     }
 
     @Override

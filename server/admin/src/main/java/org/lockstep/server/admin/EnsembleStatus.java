@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Role.Installing;
@@ -30,10 +31,11 @@ import org.lockstep.server.config.EnsembleConfig;
  * @param withoutVote listed as voters, but not counted until they have caught up
  * @param guests those of {@code observers} that the membership does not list
  * @param standbys voters that follow the view from outside, and why; in ascending order
+ * @param fullDisks voters that have stopped following the log for lack of disk space
  */
 public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> members, List<Integer> suspected,
         List<Integer> learners, List<Integer> observers, int followsId, List<Integer> withoutVote, List<Integer> guests,
-        Map<Integer, StandbyReason> standbys) {
+        Map<Integer, StandbyReason> standbys, List<Integer> fullDisks) {
     public EnsembleStatus {
         members = List.copyOf(members);
         suspected = List.copyOf(suspected);
@@ -42,16 +44,17 @@ public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> mem
         withoutVote = List.copyOf(withoutVote);
         guests = List.copyOf(guests);
         standbys = Collections.unmodifiableMap(new TreeMap<>(standbys));
+        fullDisks = List.copyOf(fullDisks);
     }
 
     /** Where every voter counts, and there are no guests or standbys. */
     public EnsembleStatus(int myId, Role role, long viewId, List<Integer> members, List<Integer> suspected, List<Integer> learners,
             List<Integer> observers, int followsId) {
-        this(myId, role, viewId, members, suspected, learners, observers, followsId, List.of(), List.of(), Map.of());
+        this(myId, role, viewId, members, suspected, learners, observers, followsId, List.of(), List.of(), Map.of(), List.of());
     }
 
     /** The status of a server that serves clients which may write. */
-    public static EnsembleStatus of(ReplicaStatus replica, EnsembleConfig config) {
+    public static EnsembleStatus of(ReplicaStatus replica, IntPredicate hasFullDisk, EnsembleConfig config) {
         var role = replica.role();
         var serving = role instanceof Installing installing ? installing.meanwhile() : role;
         ViewRecord view = replica.followedView();
@@ -65,11 +68,12 @@ public record EnsembleStatus(int myId, Role role, long viewId, List<Integer> mem
         Role mode = role.isInView() ? Role.MEMBER : serving instanceof Standby ? serving : Role.OBSERVER;
         // If the view would need a standby that is behind, that one also counts as catching up, so no tool approves a restart.
         boolean lacksSpare = !standing.hasSpare() && members.size() <= config.minView();
-        List<Integer> learners = standing.learners().stream()
+        List<Integer> fullDisks = standing.learners().stream().filter(hasFullDisk::test).toList();
+        List<Integer> learners = standing.learners().stream().filter(id -> !fullDisks.contains(id))
                 .filter(id -> !standbys.containsKey(id) || lacksSpare && StandbyReason.allowsSpare(standbys.get(id))).toList();
         return new EnsembleStatus(myId, mode, view.viewId(), members, standing.suspected(), learners, standing.observers(), standing.feederId(),
                 view.voters().stream().filter(voter -> !voter.hasDisk()).map(Voter::serverId).toList(),
-                standing.observers().stream().filter(id -> config.server(id) == null).toList(), standbys);
+                standing.observers().stream().filter(id -> config.server(id) == null).toList(), standbys, fullDisks);
     }
 
     /** Whether this server is cut off from the others, and serves only reads, to clients that ask for that. */

@@ -1,5 +1,6 @@
 package org.lockstep.server.admin;
 
+import com.codahale.metrics.Gauge;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.function.Function;
@@ -66,7 +67,14 @@ public final class FourLetterWords {
         if (listing != null) {
             return new WordAnswer.Listing(() -> server.isServing() ? listing.apply(server) : Lines.of(NOT_SERVING));
         }
-        return new WordAnswer.Text(server.isServing() ? serving.apply(server) : NOT_SERVING);
+        return new WordAnswer.Text(server.isServing() ? serving.apply(server) : notServing(server, word));
+    }
+
+    /** A low disk can be why a server does not serve, so an alert on {@code zk_disk_low} must not end then. */
+    private static String notServing(ServerFacts server, String word) {
+        boolean reportsLowDisk = word.equals("mntr")
+                && server.metrics().getMetrics().get("disk.low") instanceof Gauge<?> low && low.getValue().equals(1);
+        return reportsLowDisk ? NOT_SERVING + "zk_disk_low\t1\n" : NOT_SERVING;
     }
 
     private static boolean knowsKeeperWords(ServerFacts server) {

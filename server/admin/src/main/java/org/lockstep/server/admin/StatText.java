@@ -115,6 +115,7 @@ final class StatText {
                 .collect(Collectors.joining(", ", "; standby ", "")));
         }
         listed("catching up", status.learners(), text);
+        listed("disk full", status.fullDisks(), text);
         listed("observers", status.observers(), text);
         listed("no vote yet", status.withoutVote(), text);
         listed("guests", status.guests(), text);

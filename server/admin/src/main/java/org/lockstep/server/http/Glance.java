@@ -125,6 +125,9 @@ final class Glance {
         if (status.learners().contains(id)) {
             return "catching up";
         }
+        if (status.fullDisks().contains(id)) {
+            return "disk full";
+        }
         return status.observers().contains(id) ? "observer" : "missing";
     }
 }

@@ -21,7 +21,7 @@ const MEASURED = {
 };
 const STATES = {
     'leader': 'good', 'follower': 'good', 'observer': 'good', 'standby': 'good', 'standalone': 'good', 'catching up': 'warn',
-    'read-only': 'warn', 'suspected': 'bad', 'missing': 'bad', 'not serving': 'bad', 'unknown': 'dim',
+    'read-only': 'warn', 'suspected': 'bad', 'missing': 'bad', 'disk full': 'bad', 'not serving': 'bad', 'unknown': 'dim',
 };
 
 const ANSWERS = {yes: {text: 'Yes', kind: 'good'}, pause: {text: 'With a pause', kind: 'warn'}, no: {text: 'No', kind: 'bad'}};

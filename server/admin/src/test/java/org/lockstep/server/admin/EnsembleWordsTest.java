@@ -125,7 +125,7 @@ class EnsembleWordsTest {
     }
 
     private static EnsembleStatus withStandbys(Role role, List<Integer> members, Map<Integer, StandbyReason> standbys) {
-        return new EnsembleStatus(2, role, 7, members, List.of(), List.of(), List.of(), 1, List.of(), List.of(), standbys);
+        return new EnsembleStatus(2, role, 7, members, List.of(), List.of(), List.of(), 1, List.of(), List.of(), standbys, List.of());
     }
 
     @Test
@@ -157,7 +157,7 @@ class EnsembleWordsTest {
     @Test
     void guestsAreNonVotingFollowers() {
         server.ensemble = new EnsembleStatus(2, Role.MEMBER, 9, List.of(2, 1), List.of(), List.of(), List.of(4, 5), -1, List.of(),
-                List.of(5), Map.of());
+                List.of(5), Map.of(), List.of());
         assertEquals("1", mntr().get("zk_synced_non_voting_followers"));
     }
 

@@ -79,7 +79,7 @@ class RestartAdviceTest {
     @Test
     void aStandbyThatIsCatchingUpIsNoSpare() {
         EnsembleStatus status = new EnsembleStatus(1, Role.MEMBER, 7, List.of(1, 2), List.of(), List.of(3), List.of(), -1,
-                List.of(), List.of(), Map.of(3, StandbyReason.PINNED));
+                List.of(), List.of(), Map.of(3, StandbyReason.PINNED), List.of());
 
         assertEquals(Answer.NO, RestartAdvice.of(status, 3, 2).answer());
         assertEquals(0, status.learnersNotServing());
@@ -87,7 +87,7 @@ class RestartAdviceTest {
 
     private static RestartAdvice withStandby(Role role, List<Integer> members, StandbyReason reason) {
         return RestartAdvice.of(new EnsembleStatus(role == Role.MEMBER ? 1 : 3, role, 7, members, List.of(), List.of(), List.of(), -1,
-                List.of(), List.of(), Map.of(3, reason)), 3, 2);
+                List.of(), List.of(), Map.of(3, reason), List.of()), 3, 2);
     }
 
     @Test

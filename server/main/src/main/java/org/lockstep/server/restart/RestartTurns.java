@@ -221,7 +221,7 @@ public final class RestartTurns {
     }
 
     private RestartAdvice advice(EnsembleConfig ensemble) {
-        EnsembleStatus status = EnsembleStatus.of(replica.status(), ensemble);
+        EnsembleStatus status = EnsembleStatus.of(replica.status(), replica.lowDisk()::hasStopped, ensemble);
         return RestartAdvice.beforeStop(status, ensemble.voterIds().size(), ensemble.minView());
     }
 

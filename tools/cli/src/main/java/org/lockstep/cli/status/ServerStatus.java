@@ -122,7 +122,8 @@ record ServerStatus(
 
     /** Whether this server's view shows that the other one is running. */
     boolean isInContactWith(int serverId) {
-        Stream<Integer> running = Stream.of(votersInView(), idsInView("catching up"), idsInView("observers"))
+        Stream<Integer> running = Stream.of(
+                        votersInView(), idsInView("catching up"), idsInView("disk full"), idsInView("observers"))
                 .flatMap(ids -> ids);
         return running.anyMatch(each -> each == serverId)
                 && idsInView("suspected").noneMatch(each -> each == serverId);
