@@ -1,5 +1,6 @@
 package org.lockstep.compat.crash;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,12 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.crash.SmallDiskServers.VALUE;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -36,6 +40,7 @@ import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.wire.door.FreePorts;
 
 /** The third of three servers has a small disk, and clients of the others must not notice when it fills. Needs root. */
 @Tag("slow")
@@ -57,6 +62,7 @@ class OneLowDiskTest {
 
     private final List<String> paths = new ArrayList<>();
     private final List<Path> foreignFiles = new ArrayList<>();
+    private final int metricsPort = FreePorts.next();
     private SmallDisk disk;
     private EnsembleProcesses ensemble;
     private ServerProcess first;
@@ -64,6 +70,27 @@ class OneLowDiskTest {
     private ZooKeeper client;
 
     @Test
+    void aVoterThatHasStoppedSaysSoAndUsesItsReserveFileWhenItIsNeeded() throws Exception {
+        start(0, options -> {});
+        leaveFree(EXHAUSTED_MEGABYTES);
+        createUntilStopped();
+        Await.until(first, () -> first.status("View: ").endsWith("; disk full 3)"));
+        assertFalse(first.status("View: ").contains("catching up"));
+        assertTrue(sick.word("mntr").endsWith("not currently serving requests\nzk_disk_low\t1\n"));
+        Await.logged(sick, "metricsProvider.httpPort: listening");
+        Await.until(sick, () -> scrape().lines().anyMatch(line -> line.matches("lockstep_disk_low 1(\\.0)?")));
+
+        grow(EXHAUSTED_MEGABYTES + 4);
+        ensemble.server(1).kill();
+
+        Await.view(first, "1,3");
+        deleteOne();
+        assertTrue(reserveFileMegabytes() > 0, "nothing is left for a start");
+        assertHasAllZnodes();
+    }
+
+    @Test
+    @Tag("release")
     void aVoterStepsOutReplacesAFailedMemberAndReturns() throws Exception {
         start(0, options -> {});
         stepOutReplaceAndReturn();
@@ -97,8 +124,7 @@ class OneLowDiskTest {
         Await.view(first, "1,2");
 
         leaveFree(EXHAUSTED_MEGABYTES);
-        createUntilLogged(STOPPED);
-        assertFalse(sick.isServing());
+        createUntilStopped();
         assertTrue(status().contains(STOPPED));
         for (int i = 0; i < 2 * EXHAUSTED_MEGABYTES; i++) { // more log than it has space for
             client.multi(Collections.nCopies(VALUES_PER_MEGABYTE, Op.setData(paths.get(0), VALUE, -1)));
@@ -106,21 +132,24 @@ class OneLowDiskTest {
 
         ensemble.server(1).kill();
         Await.view(first, "1,3");
+        deleteOne();
+        leaveFree(EXHAUSTED_MEGABYTES); // takes what the reserve file has released
         Await.until(sick, () -> !tryCreate());
-        client.delete(paths.remove(1), -1);
+        deleteOne();
 
         ensemble.server(1).start();
         Await.view(first, "1,2");
         Await.until(sick, this::tryCreate);
         assertFalse(first.log().contains("no longer reports a full disk"), "the limit has lapsed, and was not lifted");
 
-        Await.until(sick, () -> !sick.isServing());
+        Await.until(sick, () -> sick.status("Cause: ").contains(STOPPED));
         freeSpace();
         Await.until(sick, sick::isServing);
         assertHasAllZnodes();
     }
 
     @Test
+    @Tag("release")
     void aVoterThatTheDataOutgrowsReturnsAfterDeletesAndAFullDiskFailsNoCreate() throws Exception {
         start(0, options -> {});
         outgrowAndShrink();
@@ -129,9 +158,7 @@ class OneLowDiskTest {
 
         leaveFree(1);
         foreignFiles.add(disk.fillCompletely());
-        for (int i = 0; i < 10; i++) {
-            grow();
-        }
+        grow(10);
         freeSpace();
         sick.kill(); // it has exited, unless it stopped following in time
         sick.start();
@@ -151,7 +178,7 @@ class OneLowDiskTest {
     void aReconfigThatNeedsAStoppedVoterIsRolledBack() throws Exception {
         start(0, options -> {});
         leaveFree(EXHAUSTED_MEGABYTES);
-        createUntilLogged(STOPPED);
+        createUntilStopped();
         var admin = cleanup.closeLater(new ZooKeeperAdmin(first.connectString(), TIMEOUT_MILLIS, event -> {}));
 
         assertThrows(KeeperException.NewConfigNoQuorum.class, () -> admin.reconfigure(null, "2", null, -1, null));
@@ -178,14 +205,18 @@ class OneLowDiskTest {
         disk = cleanup.closeLater(new SmallDisk(scratch.resolve("small"), DISK_MEGABYTES));
         ensemble = new EnsembleProcesses(Kind.LOCKSTEP, 3, observers, Place.LOOPBACK, scratch, options -> {
             options.patient()
-                    .set("failureTimeout", "3000")
                     .set("checkpointMillis", "500")
                     .set("diskReserveBytes", "64m")
                     .set("reconfigEnabled", "true")
                     .set("skipACL", "yes")
                     .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS));
             if (options.serverId() == 3) {
-                disk.use(options);
+                disk.use(options)
+                        .set(
+                                "metricsProvider.className",
+                                "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
+                        .set("metricsProvider.httpHost", ServerProcess.HOST)
+                        .set("metricsProvider.httpPort", Integer.toString(metricsPort));
             } else {
                 healthyOptions.accept(options);
             }
@@ -195,6 +226,19 @@ class OneLowDiskTest {
         sick = ensemble.server(2);
         client = connect(first);
         create(client, VALUE);
+        Await.view(first, observers == 0 ? "1,2,3" : "1,2");
+        Await.until(sick, () -> reserveFileMegabytes() == disk.mount().toFile().getTotalSpace() / 10 >> 20);
+    }
+
+    private long reserveFileMegabytes() {
+        return disk.mount().resolve("data/lockstep.reserve").toFile().length() >> 20;
+    }
+
+    private String scrape() throws IOException {
+        URI metrics = URI.create("http://" + sick.host() + ":" + metricsPort + "/metrics");
+        try (InputStream in = metrics.toURL().openStream()) {
+            return new String(in.readAllBytes(), UTF_8);
+        }
     }
 
     private ZooKeeper connect(ServerProcess server) throws IOException {
@@ -203,7 +247,8 @@ class OneLowDiskTest {
 
     private void leaveFree(int megabytes) throws IOException {
         Path file = disk.mount().resolve("foreign" + foreignFiles.size());
-        SmallDisk.run("fallocate", "-l", Long.toString(disk.freeBytes() - ((long) megabytes << 20)), file.toString());
+        long bytes = Math.max(1, disk.freeBytes() - ((long) megabytes << 20));
+        SmallDisk.run("fallocate", "-l", Long.toString(bytes), file.toString());
         foreignFiles.add(file);
     }
 
@@ -216,6 +261,27 @@ class OneLowDiskTest {
 
     private void create(ZooKeeper through, byte[] data) throws Exception {
         paths.add(through.create("/n", data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL));
+    }
+
+    /** A member that has waited long for a replacement drops its connections. */
+    private void deleteOne() throws Exception {
+        sync(client);
+        client.delete(paths.remove(paths.size() - 1), -1);
+    }
+
+    /** Also waits until the client is connected. */
+    private void sync(ZooKeeper through) throws Exception {
+        Await.until(sick, () -> {
+            CompletableFuture<Integer> result = new CompletableFuture<>();
+            through.sync("/", (code, path, context) -> result.complete(code), null);
+            return result.get() == KeeperException.Code.OK.intValue();
+        });
+    }
+
+    private void grow(int megabytes) throws Exception {
+        for (int i = 0; i < megabytes; i++) {
+            grow();
+        }
     }
 
     /** Adds about a megabyte. */
@@ -242,6 +308,11 @@ class OneLowDiskTest {
         });
     }
 
+    private void createUntilStopped() throws Exception {
+        createUntilLogged(STOPPED);
+        Await.until(sick, () -> sick.status("Cause: ").contains(STOPPED));
+    }
+
     private String status() throws Exception {
         return new ScriptRunner(scratch, "zkStatus.sh")
                 .run(ensemble.connectString())
@@ -250,7 +321,7 @@ class OneLowDiskTest {
 
     private void assertHasAllZnodes() throws Exception {
         ZooKeeper local = connect(sick);
-        create(local, null);
+        sync(local);
         assertEquals(Set.copyOf(client.getChildren("/", false)), Set.copyOf(local.getChildren("/", false)));
         for (String path : paths) {
             assertArrayEquals(client.getData(path, false, null), local.getData(path, false, null), path);

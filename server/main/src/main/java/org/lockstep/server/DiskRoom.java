@@ -102,6 +102,11 @@ final class DiskRoom implements AutoCloseable {
         levelListener = listener;
     }
 
+    /** See {@link ReserveKeeper#setReleased}. */
+    void setReserveFileReleased(boolean released) {
+        reserveKeeper.setReleased(released);
+    }
+
     boolean isLow() {
         return space.isLow();
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.FreeBytes;
 import org.lockstep.files.ReserveFile;
 
-/** Writes a {@link ReserveFile} into each directory in the background, and restores it after a start has used it. */
+/** Writes a {@link ReserveFile} into each directory in the background, and restores it after it has been used. */
 @NullMarked
 final class ReserveKeeper implements AutoCloseable {
     private static final int PAUSE_MILLIS = 30_000;
@@ -29,6 +29,7 @@ final class ReserveKeeper implements AutoCloseable {
     private final Map<Path, ReserveFile> files = new HashMap<>();
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread = new Thread(this::run, "lockstep-disk-reserve");
+    private volatile boolean isReleased;
 
     /** @param keptBytes what must stay free on a directory's disk */
     ReserveKeeper(List<Path> directories, LongSupplier diskReserveBytes, ToLongFunction<Path> keptBytes) {
@@ -44,6 +45,12 @@ final class ReserveKeeper implements AutoCloseable {
         wakeUps.release();
     }
 
+    /** While this is set, the files give up most of their space and do not grow. */
+    void setReleased(boolean released) {
+        isReleased = released;
+        wake();
+    }
+
     private void run() {
         long startNanos = System.nanoTime();
         try {
@@ -53,7 +60,10 @@ final class ReserveKeeper implements AutoCloseable {
                         files.computeIfAbsent(directory, ReserveFile::new);
                     }
                 }
-                if (ReserveFile.adjustAll(files.values(), diskReserveBytes.getAsLong(), keptBytes)) {
+                if (isReleased) {
+                    directories.forEach(each -> new ReserveFile(each).releaseForCatchUp(diskReserveBytes.getAsLong()));
+                }
+                if (!isReleased && ReserveFile.adjustAll(files.values(), diskReserveBytes.getAsLong(), keptBytes)) {
                     Thread.sleep(STEP_PAUSE_MILLIS);
                 } else if (wakeUps.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
                     wakeUps.drainPermits();

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file without meaning that holds disk space for a start on a full disk. A running server never gives that space up,
- * because a program that is filling the disk would take it too.
+ * A file without meaning that holds disk space for a start on a full disk. A running server gives that space up
+ * only if writes wait for it, and never all of it, because a program that is filling the disk would take it too.
  */
 @NullMarked
 public final class ReserveFile {
@@ -74,6 +74,27 @@ public final class ReserveFile {
         }
     }
 
+    /** Gives up as much as a start would, but only once: the rest stays for a start. */
+    public void releaseForCatchUp(long diskReserveBytes) {
+        long fullBytes = allowedBytes(diskReserveBytes);
+        long keptBytes = fullBytes - DiskSpace.startBytes(fullBytes);
+        long released = file.length() - keptBytes;
+        if (released < STEP_BYTES) {
+            return;
+        }
+        try (RandomAccessFile out = new RandomAccessFile(file, "rw")) {
+            truncate(out, keptBytes);
+            LOG.warn("Writes may need this server: released {} kB of {} in order to catch up", released >> 10, file);
+        } catch (IOException e) {
+            LOG.warn("Cannot resize {}: {}", file, e.getMessage());
+        }
+    }
+
+    private long allowedBytes(long diskReserveBytes) {
+        return Math.min(
+                DiskSpace.reserveFileBytes(diskReserveBytes), directory.toFile().getTotalSpace() / DISK_SHARES);
+    }
+
     private static void truncate(RandomAccessFile out, long length) throws IOException {
         out.setLength(length);
         out.getFD().sync(); // a journalling file system reuses the blocks only after its next commit
@@ -97,7 +118,7 @@ public final class ReserveFile {
     public boolean adjust(long diskReserveBytes, long keptBytes) {
         long wanted = DiskSpace.reserveFileBytes(diskReserveBytes);
         // The disk's size limits only growth, because on ZFS it falls as the pool fills.
-        long allowed = Math.min(wanted, directory.toFile().getTotalSpace() / DISK_SHARES);
+        long allowed = allowedBytes(diskReserveBytes);
         long length = file.length();
         boolean shrinks = length > wanted;
         long freeBytes = FreeBytes.at(directory);

@@ -58,6 +58,7 @@ public final class LowDiskPolicy {
     private Supplier<FreeSpace> freeSpace = () -> FreeSpace.UNLIMITED;
     private BooleanSupplier othersRefuseGrowth = () -> false;
     private Runnable levelListener = () -> {};
+    private Consumer<Boolean> reserveFileListener = needed -> {};
 
     private @Nullable EnsembleMember instructedCore;
     private Input.LowDisk instruction = TAKE_PART;
@@ -65,6 +66,7 @@ public final class LowDiskPolicy {
     private DiskLevel imposed = DiskLevel.NORMAL;
     private boolean wasLow;
     private boolean blockedWrites;
+    private boolean needsReserveFile;
     /** Whether the others have yet to learn that they may accept growth again. Only a serving server can tell them. */
     private boolean isLiftingLimit;
 
@@ -101,6 +103,11 @@ public final class LowDiskPolicy {
         this.levelListener = levelListener;
     }
 
+    /** @param listener learns when this server starts and stops needing the space of its reserve file to catch up */
+    public void setReserveFileListener(Consumer<Boolean> listener) {
+        reserveFileListener = listener;
+    }
+
     /** Which writes all servers must refuse for the sake of this server's disk. */
     public DiskLevel level() {
         DiskLevel measured = freeSpace.get().level();
@@ -131,6 +138,7 @@ public final class LowDiskPolicy {
         }
         FreeSpace space = freeSpace.get();
         announce(space);
+        updateReserveFile();
         boolean stepsOut = space.isLow() && mayStepOut();
         // A member that was needed keeps its limit until it has left, because its successor may fail to join.
         boolean isKeptIn = hasFailedToLeave(stepsOut) || isLeaving && imposed.isLow();
@@ -139,8 +147,7 @@ public final class LowDiskPolicy {
         smallerState.announceSize();
         boolean blocksWrites = instruction.stopsFollowing() && isNeeded();
         if (blocksWrites && !blockedWrites) {
-            LOG.error("Writes need this server, but its disk is full. Start the missing voters, free up space here, or"
-                    + " restart this server, which then uses the space of its file lockstep.reserve");
+            LOG.error("Writes need this server, but its disk is full. Start the missing voters, or free up space here");
         }
         blockedWrites = blocksWrites;
         if (instruction.stopsFollowing() && !blocksWrites) {
@@ -157,6 +164,17 @@ public final class LowDiskPolicy {
         if (!next.equals(announced)) {
             announced = next;
             settings.announce(KEY, next);
+        }
+    }
+
+    /** A voter that had stopped following gets that space from when it is needed until it has joined. */
+    private void updateReserveFile() {
+        boolean needs = (instruction.stopsFollowing() || needsReserveFile)
+                && !status().role().isInView()
+                && isNeeded();
+        if (needs != needsReserveFile) {
+            needsReserveFile = needs;
+            reserveFileListener.accept(needs);
         }
     }
 
@@ -220,8 +238,11 @@ public final class LowDiskPolicy {
     private boolean othersHaveSpace() {
         Standing standing = current.core().standing();
         boolean mayHaveSpare = standing.hasSpare() || !status().role().isInView(); // only members know who is ready
+        // While standing in costs nothing, it is better than two view changes for each crash of a relapsed server.
+        boolean canWait = !isLeaving && standsInWithoutLimit(freeSpace.get());
         Stream<Integer> spares = standing.standbys().entrySet().stream()
                 .filter(standby -> mayHaveSpare && StandbyReason.allowsSpare(standby.getValue()))
+                .filter(standby -> !(canWait && standby.getValue() == StandbyReason.RELAPSED))
                 .map(standby -> standby.getKey())
                 .filter(serverId -> serverId != selfId());
         long ample = Stream.concat(otherMembers().map(MemberId::serverId), spares)
