@@ -50,6 +50,10 @@ public final class BatchReader {
         return (long) LONG.get(batch, 0);
     }
 
+    public boolean hasNext() {
+        return read < count;
+    }
+
     /** Fills {@code command} with the next one; false at the end. */
     public boolean next(Command command) throws MalformedRecordException {
         if (read >= count) {

@@ -104,6 +104,9 @@ final class ConnectionOutput {
         if (gathered == null) {
             gathered = context.alloc().directBuffer(Math.max(initialBytes, bytes));
         }
+        if (gathered.writableBytes() < bytes && gathered.capacity() < INITIAL_BYTES) {
+            gathered.capacity(INITIAL_BYTES); // doubling would reallocate for nearly each of the first events
+        }
         return gathered.ensureWritable(bytes);
     }
 

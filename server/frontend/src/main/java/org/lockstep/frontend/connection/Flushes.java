@@ -8,15 +8,21 @@ import org.lockstep.state.Turn;
 /**
  * Sends what a delivery has written to connections. Replies leave at once: their number is bounded, and their clients wait. One change
  * may have events for ten thousand connections, a system call each: beyond the first few they leave in turns, or with the next reply.
+ *
+ * <p>While earlier events are waiting, a delivery flushes only enough connections to keep events from piling up. Otherwise those
+ * system calls would limit how fast writes are applied.
  */
 public final class Flushes implements BackgroundTasks.Task {
     private static final int EVENTS_AT_ONCE_MAX = 64;
+    private static final int EVENTS_PER_FLUSH = 32;
     private static final int STEPS_PER_FLUSH = 10;
 
     private final List<Connection> replied = new ArrayList<>();
     private final ArrayDeque<Connection> notified = new ArrayDeque<>();
     private final UnreadOutput unread;
     private final BackgroundTasks tasks;
+    private boolean hasBacklog;
+    private long newEvents;
 
     public Flushes(UnreadOutput unread, BackgroundTasks tasks) {
         this.unread = unread;
@@ -31,6 +37,7 @@ public final class Flushes implements BackgroundTasks.Task {
     }
 
     void notified(Connection connection) {
+        newEvents++;
         if (!connection.hasUnflushedEvent) {
             connection.hasUnflushedEvent = true;
             notified.add(connection);
@@ -39,7 +46,9 @@ public final class Flushes implements BackgroundTasks.Task {
 
     /** Returns the number of connections that had replies. */
     public int afterDelivery() {
-        for (int i = 0; i < EVENTS_AT_ONCE_MAX && !notified.isEmpty(); i++) {
+        long atOnce = hasBacklog ? newEvents / EVENTS_PER_FLUSH : EVENTS_AT_ONCE_MAX;
+        newEvents = 0;
+        for (int i = 0; i < atOnce && !notified.isEmpty(); i++) {
             flushFirstNotified();
         }
         for (int i = 0; i < replied.size(); i++) {
@@ -48,7 +57,8 @@ public final class Flushes implements BackgroundTasks.Task {
         }
         int answered = replied.size();
         replied.clear();
-        if (!notified.isEmpty()) {
+        hasBacklog = !notified.isEmpty();
+        if (hasBacklog) {
             tasks.add(this);
         }
         return answered;
@@ -59,7 +69,8 @@ public final class Flushes implements BackgroundTasks.Task {
         while (!notified.isEmpty() && !turn.isOver(STEPS_PER_FLUSH)) {
             flushFirstNotified();
         }
-        return notified.isEmpty();
+        hasBacklog = !notified.isEmpty();
+        return !hasBacklog;
     }
 
     private void flushFirstNotified() {

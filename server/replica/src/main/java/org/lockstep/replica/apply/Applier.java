@@ -184,7 +184,7 @@ public final class Applier implements AppliedRequest {
                     return false;
                 }
                 commandApplied();
-                if (turn.isOver(0)) {
+                if (turn.isOver(0) && batch.hasNext()) { // stopping after the last would waste the next turn
                     return false;
                 }
             }
