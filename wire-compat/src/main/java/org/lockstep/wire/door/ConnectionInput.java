@@ -299,10 +299,11 @@ final class ConnectionInput {
     }
 
     private void countRemaining() {
-        account.countInput();
         if (frames.hasFrame()) {
             frames.compact();
-        } else if (connection.isReading() && !connection.isClosing()) {
+        }
+        account.countInput();
+        if (connection.isReading() && !connection.isClosing()) {
             account.reserveIfNeeded();
         }
     }

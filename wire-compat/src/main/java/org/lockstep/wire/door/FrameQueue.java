@@ -20,6 +20,8 @@ import org.lockstep.wire.JuteWriter;
 final class FrameQueue {
     /** A waiting run is copied if its buffer is more than this many times as large. */
     private static final int OVERHEAD_MAX = 4;
+    /** Copying from a buffer of this size would save next to nothing. */
+    private static final int TINY_BYTES = 256;
 
     private @Nullable ByteBuf firstRun;
     /** Created on demand, because a queue rarely holds more than one run. */
@@ -28,6 +30,7 @@ final class FrameQueue {
     private int completeBytes;
     private int incompleteBytes;
     private int incompleteFrameBytes;
+    private long incompleteMemoryBytes;
     private OptionalInt invalidLength = OptionalInt.empty();
 
     /** Takes ownership of {@code run}. */
@@ -48,16 +51,17 @@ final class FrameQueue {
         for (ByteBuf run; (run = later.pollRun()) != null; ) {
             add(run);
         }
-        setIncomplete(later.incompleteBytes, later.incompleteFrameBytes);
+        setIncomplete(later.incompleteBytes, later.incompleteFrameBytes, later.incompleteMemoryBytes);
         if (later.invalidLength.isPresent()) {
             invalidLength = later.invalidLength;
         }
     }
 
-    /** Records how much of the frame after the complete ones has arrived, and how large it will be. */
-    void setIncomplete(int arrivedBytes, int frameBytes) {
+    /** Records how much of the frame after the complete ones has arrived, how large it will be, and its memory. */
+    void setIncomplete(int arrivedBytes, int frameBytes, long memoryBytes) {
         incompleteBytes = arrivedBytes;
         incompleteFrameBytes = frameBytes;
+        incompleteMemoryBytes = memoryBytes;
     }
 
     /** The size that the incomplete frame will have, including its length prefix; 0 until that prefix has arrived. */
@@ -81,6 +85,17 @@ final class FrameQueue {
     /** The bytes that have arrived and are not handled yet, including those of an incomplete frame. */
     int bytes() {
         return completeBytes + incompleteBytes;
+    }
+
+    /** The memory that those {@link #bytes} keep alive. */
+    long memoryBytes() {
+        long total = incompleteMemoryBytes + (firstRun == null ? 0 : BufferSizes.retainedBy(firstRun));
+        if (laterRuns != null && !laterRuns.isEmpty()) {
+            for (ByteBuf run : laterRuns) {
+                total += BufferSizes.retainedBy(run);
+            }
+        }
+        return total;
     }
 
     boolean isEmpty() {
@@ -133,7 +148,7 @@ final class FrameQueue {
 
     private static ByteBuf compacted(ByteBuf run) {
         int bufferBytes = (run.unwrap() == null ? run : run.unwrap()).capacity();
-        if (bufferBytes <= InputBudget.SMALL_BYTES || run.readableBytes() >= bufferBytes / OVERHEAD_MAX) {
+        if (bufferBytes <= TINY_BYTES || run.readableBytes() >= bufferBytes / OVERHEAD_MAX) {
             return run;
         }
         ByteBuf copy = run.copy();
@@ -162,7 +177,7 @@ final class FrameQueue {
             run.release();
         }
         completeBytes = 0;
-        setIncomplete(0, 0);
+        setIncomplete(0, 0, 0);
         invalidLength = OptionalInt.empty();
     }
 

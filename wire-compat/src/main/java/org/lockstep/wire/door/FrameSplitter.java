@@ -45,7 +45,8 @@ final class FrameSplitter {
                 continuePartial(input, frames);
             }
             int arrived = partial.bytes();
-            frames.setIncomplete(arrived, arrived < Integer.BYTES ? 0 : Integer.BYTES + partial.claimedLength());
+            int frameBytes = arrived < Integer.BYTES ? 0 : Integer.BYTES + partial.claimedLength();
+            frames.setIncomplete(arrived, frameBytes, partial.memoryBytes());
         } finally {
             input.release();
         }

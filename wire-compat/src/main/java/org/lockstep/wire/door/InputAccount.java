@@ -15,6 +15,7 @@ final class InputAccount {
     private final ReadSizes readSizes;
 
     private int countedInputBytes;
+    private long chargedInputBytes;
     private long progress;
 
     /** The size of the next frame while it waits for a reservation, or 0. */
@@ -51,10 +52,11 @@ final class InputAccount {
 
     /** Counts the input that has not been handed over. */
     void countInput() {
-        int change = input.bytes() - countedInputBytes;
-        countedInputBytes += change;
-        progress += Math.max(change, 0);
-        budget.add(change);
+        progress += Math.max(input.bytes() - countedInputBytes, 0);
+        countedInputBytes = input.bytes();
+        long memoryBytes = input.memoryBytes();
+        budget.add(memoryBytes - chargedInputBytes);
+        chargedInputBytes = memoryBytes;
     }
 
     /** Counts a request that the reception keeps, or with a negative size, one that it has given up. */

@@ -27,6 +27,7 @@ final class PartialFrame {
     private @Nullable ByteBuf copied;
 
     private int bytes;
+    private long piecesMemoryBytes;
 
     PartialFrame(ByteBufAllocator allocator) {
         this.allocator = allocator;
@@ -35,6 +36,10 @@ final class PartialFrame {
     /** How many bytes have arrived, including the length prefix. */
     int bytes() {
         return bytes;
+    }
+
+    long memoryBytes() {
+        return piecesMemoryBytes + (copied == null ? 0 : BufferSizes.of(copied));
     }
 
     /** The frame's length prefix, all of which must have arrived. */
@@ -68,6 +73,7 @@ final class PartialFrame {
         pieces = null;
         copied = null;
         bytes = 0;
+        piecesMemoryBytes = 0;
         return frame;
     }
 
@@ -88,6 +94,7 @@ final class PartialFrame {
         if (pieces == null) {
             pieces = allocator.compositeDirectBuffer(Integer.MAX_VALUE); // a lower limit would merge them by copying
         }
+        piecesMemoryBytes += BufferSizes.retainedBy(piece);
         pieces.addComponent(true, piece);
     }
 }

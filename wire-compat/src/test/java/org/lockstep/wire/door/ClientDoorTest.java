@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
@@ -29,6 +30,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -525,13 +527,14 @@ class ClientDoorTest {
     void aStalledFrameDelaysOnlyLargeOnesAndIsClosedWhenTheyWait() throws Exception {
         Echo echo = listenForLargeFrames();
         byte[] frame = request(1, 1, new byte[2 * BUDGET_BYTES]);
-        try (Client stalled = new Client().shakeHands(); Client large = new Client().shakeHands();
-                Client small = new Client().shakeHands()) {
+        try (Client stalled = new Client().shakeHands(); Client small = new Client().shakeHands();
+                Client large = new Client().shakeHands()) {
+            AtomicInteger readOfLarge = countReadBytes(last);
             stalled.out.write(frame, 0, BUDGET_BYTES);
-            await(() -> echo.budget.usedBytes() == BUDGET_BYTES);
+            await(() -> echo.budget.usedBytes() >= BUDGET_BYTES);
             sendLater(large, frame, frame.length);
             await(() -> echo.budget.waitingCount() == 1);
-            assertTrue(echo.budget.usedBytes() <= BUDGET_BYTES + 4 * InputBudget.SMALL_BYTES, "the waiting frame is not read");
+            assertTrue(readOfLarge.get() <= 4 * InputBudget.SMALL_BYTES, "the waiting frame is not read");
 
             for (int bytes : new int[] {0, 1000, 30_000}) {
                 small.out.write(request(2, 1, new byte[bytes]));
@@ -541,6 +544,18 @@ class ClientDoorTest {
             stalled.assertClosed();
         }
         await(() -> echo.budget.usedBytes() == 0);
+    }
+
+    private static AtomicInteger countReadBytes(ClientConnection connection) {
+        AtomicInteger bytes = new AtomicInteger();
+        connection.channel().pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                bytes.addAndGet(((ByteBuf) message).readableBytes());
+                context.fireChannelRead(message);
+            }
+        });
+        return bytes;
     }
 
     /** Other clients then need no reservation, so their requests could keep the lane full forever. */

@@ -116,6 +116,23 @@ class FrameSplitterTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {8, 3000, 17_000, 170_000})
+    void waitingFramesAreChargedForTheBuffersThatTheyKeep(int frameBytes) {
+        byte[] stream = new JuteWriter()
+                .writeBuffer(new byte[frameBytes - Integer.BYTES])
+                .toByteArray();
+        int readBytes = Math.min(frameBytes, 17_000);
+        for (int reads = 1; reads <= 25; reads++) {
+            read(stream, (reads - 1) * readBytes % frameBytes, readBytes);
+            frames.compact();
+            long objectBytes = frames.memoryBytes() - usedMemory();
+            assertTrue(objectBytes >= 100 * reads && objectBytes <= 400 * reads, objectBytes + " after " + reads);
+        }
+        frames.clear();
+        assertEquals(0, frames.memoryBytes());
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {-1, Integer.MIN_VALUE, FRAME_BYTES_MAX + 1, Integer.MAX_VALUE})
     void anInvalidLengthEndsTheStream(int length) {
         byte[] stream = new JuteWriter()

@@ -4,13 +4,14 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.lockstep.wire.HeapSizes;
 import org.lockstep.wire.MemoryShare;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Writes entries on a thread of its own, to the logger that ZooKeeper has for it. Nobody waits for its file: when that is so slow
- * that {@link #ENTRIES_MAX} entries wait, or {@link #LETTERS_MAX} letters, further ones are lost, and an entry says how many.
+ * that {@link #ENTRIES_MAX} entries wait, or {@link #BYTES_MAX} bytes, further ones are lost, and an entry says how many.
  */
 public final class AuditLog implements AutoCloseable {
     /** So that a configuration of logback made for ZooKeeper finds it. */
@@ -18,13 +19,13 @@ public final class AuditLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
     private static final int ENTRIES_MAX = 1 << 16;
     /** An entry names all identities of its client: the number of entries alone does not bound the heap. */
-    private static final long LETTERS_MAX = MemoryShare.AUDIT.ofHeap();
+    private static final long BYTES_MAX = MemoryShare.AUDIT.ofHeap();
     private static final long CLOSE_MILLIS = 1000;
     private static final String END = "";
 
     private final BlockingQueue<String> entries = new ArrayBlockingQueue<>(ENTRIES_MAX);
     private final AtomicLong lost = new AtomicLong();
-    private final AtomicLong waitingLetters = new AtomicLong();
+    private final AtomicLong waitingBytes = new AtomicLong();
     private final Thread writer = new Thread(this::write, "lockstep-audit");
     private final String serverUser = System.getProperty("user.name", "");
 
@@ -38,7 +39,7 @@ public final class AuditLog implements AutoCloseable {
         try {
             for (String entry = entries.take(); entry != END; entry = entries.take()) {
                 LOG.info(entry);
-                waitingLetters.addAndGet(-entry.length());
+                waitingBytes.addAndGet(-HeapSizes.string(entry));
                 long missing = lost.getAndSet(0);
                 if (missing > 0) {
                     LOG.info("{} entries are missing here: the disk did not keep up", missing);
@@ -52,15 +53,16 @@ public final class AuditLog implements AutoCloseable {
     /** From any thread; does not wait. */
     void add(AuditEntry entry) {
         String line = entry.toString();
-        if (waitingLetters.addAndGet(line.length()) > LETTERS_MAX || !entries.offer(line)) {
-            waitingLetters.addAndGet(-line.length());
+        long bytes = HeapSizes.string(line);
+        if (waitingBytes.addAndGet(bytes) > BYTES_MAX || !entries.offer(line)) {
+            waitingBytes.addAndGet(-bytes);
             lost.incrementAndGet();
         }
     }
 
     /** How full the queue is. At 100, entries are lost. */
     public long usedPercent() {
-        return Math.max(100 * waitingLetters.get() / LETTERS_MAX, 100L * entries.size() / ENTRIES_MAX);
+        return Math.max(100 * waitingBytes.get() / BYTES_MAX, 100L * entries.size() / ENTRIES_MAX);
     }
 
     /** A session has ended, and took this node along. */
