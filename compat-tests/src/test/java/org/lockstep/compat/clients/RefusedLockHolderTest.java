@@ -80,6 +80,15 @@ class RefusedLockHolderTest {
         assertFires(events, controller);
         assertFalse(states.contains(ConnectionState.SUSPENDED));
         assertTrue(latch.hasLeadership());
+
+        // A newcomer that only waits for a lock gets its watch from the reserve.
+        new InterProcessMutex(controller, "/lock").acquire();
+        CuratorFramework newcomer = curator(0, EnsembleExtension.SESSION_TIMEOUT_MILLIS);
+        List<ConnectionState> newcomerStates = statesOf(newcomer);
+        fillBudget(0);
+        controller.checkExists().usingWatcher(events).forPath(LONG_PATH + 0);
+        assertFalse(new InterProcessMutex(newcomer, "/lock").acquire(1, SECONDS));
+        assertFalse(newcomerStates.contains(ConnectionState.SUSPENDED));
     }
 
     @Test

@@ -421,6 +421,32 @@ class WatchTest {
         assertEquals(ErrorCode.NO_NODE, rig.read(OpCode.EXISTS, "/modest", new Recorder()).err());
     }
 
+    @Test
+    void leakedWatchesLeaveRoomForClientsThatNeedFewer() {
+        rig.machine.limitWatches(new HeapShare(500_000, 1_000_000));
+        int leaked = 0;
+        for (int client = 0; client < 300; client++) {
+            Recorder leaking = new Recorder();
+            for (int i = 0; i < 50; i++) {
+                if (rig.read(OpCode.EXISTS, "/leaked" + leaked++, leaking).err() != ErrorCode.NO_NODE) {
+                    rig.machine.removeWatcher(leaking); // a refusal closes the connection
+                    break;
+                }
+            }
+        }
+        assertTrue(rig.machine.refusedWatchCount() > 0);
+        while (restoreForNewConnection("/" + "x".repeat(1_000) + leaked) == ErrorCode.OK) {
+            leaked++;
+        }
+
+        for (int client = 0; client < 50; client++) {
+            Recorder small = new Recorder();
+            for (String recipe : List.of("/lock", "/latch", "/barrier")) {
+                assertEquals(ErrorCode.NO_NODE, rig.read(OpCode.EXISTS, recipe + client, small).err());
+            }
+        }
+    }
+
     private int restoreForNewConnection(String path) {
         byte[] body = Rig.body(out -> out.writeLong(0).writeInt(0).writeStrings(List.of(path)).writeInt(0));
         return rig.read(OpCode.SET_WATCHES, body, new Recorder()).err();
