@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.servers.ServerProcess.HOST;
 
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -22,9 +19,8 @@ import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.SetDataRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.wire.FrameSocket;
 import org.lockstep.wire.OpCode;
@@ -52,12 +48,21 @@ class FrozenWatchersTest {
         server.close();
     }
 
-    @ParameterizedTest(name = "TLS: {0}")
-    @ValueSource(booleans = {false, true})
-    void theyAreDisconnectedBeforeMemoryRunsOut(boolean tls, @TempDir Path directory) throws Exception {
+    @Test
+    void theyAreDisconnectedBeforeMemoryRunsOut(@TempDir Path directory) throws Exception {
+        freezeWatchers(false, directory);
+    }
+
+    @Test
+    @Tag("release")
+    void theSameHoldsWithTls(@TempDir Path directory) throws Exception {
+        freezeWatchers(true, directory);
+    }
+
+    private void freezeWatchers(boolean tls, Path directory) throws Exception {
         server = new TlsServer(directory, "pem", this::configure);
         Await.until("metrics", () -> server.process.log().contains("metricsProvider.httpPort: listening"));
-        SocketFactory sockets = tls ? tlsSockets() : SocketFactory.getDefault();
+        SocketFactory sockets = tls ? server.keys.sockets() : SocketFactory.getDefault();
         int port = tls ? server.securePort : server.process.port();
         writer = watchEverything(sockets, port); // it reads its events, and so cannot outrun the I/O thread
         writer.call(OpCode.CREATE, new CreateRequest(LONG_PATH, null, OPEN_ACL_UNSAFE, 0));
@@ -114,13 +119,6 @@ class FrozenWatchersTest {
                 .set("metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
                 .set("metricsProvider.httpHost", HOST)
                 .set("metricsProvider.httpPort", String.valueOf(metricsPort));
-    }
-
-    private SocketFactory tlsSockets() throws Exception {
-        SslContextBuilder client = SslContextBuilder.forClient()
-                .sslProvider(SslProvider.JDK)
-                .trustManager(server.keys.trustFile("pem").toFile());
-        return ((JdkSslContext) client.build()).context().getSocketFactory();
     }
 
     private RawClient watchEverything(SocketFactory sockets, int port) throws IOException {

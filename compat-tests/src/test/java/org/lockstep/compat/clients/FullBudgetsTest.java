@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.SocketFactory;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.proto.AddWatchRequest;
@@ -23,13 +25,17 @@ import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.compat.wire.BulkSession;
+import org.lockstep.compat.wire.FrameSocket;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.door.FreePorts;
 
 /**
  * Servers with default limits outlive clients that fill all their memory budgets, and then all leave at once.
+ * Every second client that stops reading or sending uses TLS.
  */
 @Tag("slow")
+@Tag("release")
 class FullBudgetsTest {
     private static final int HEAP_MEGABYTES = 80;
     private static final int CLIENTS = 100;
@@ -39,6 +45,8 @@ class FullBudgetsTest {
 
     private final List<BulkSession> sessions = new ArrayList<>();
     private final List<RawClient> frozen = new ArrayList<>();
+    private final int securePort = FreePorts.next();
+    private SocketFactory tlsSockets;
     private EnsembleProcesses servers;
 
     @AfterEach
@@ -54,8 +62,11 @@ class FullBudgetsTest {
 
     @Test
     void serversLiveAndABystanderIsServed(@TempDir Path directory) throws Exception {
+        TlsKeys keys = new TlsKeys(directory.resolve("keys"));
+        tlsSockets = keys.sockets();
+        Path keyFile = keys.keyFile("server", keys.client("CN=server"), "pem"); // much cheaper than an RSA key
         servers = EnsembleProcesses.standaloneOrEnsemble(
-                EnsembleProcesses.Kind.LOCKSTEP, 2, directory, FullBudgetsTest::configure);
+                EnsembleProcesses.Kind.LOCKSTEP, 2, directory, options -> configure(options, keyFile));
         servers.start();
         BulkSession bystander = connect(0, 1).get(0);
         for (int i = 0; i < FROZEN_WATCHERS; i++) {
@@ -160,8 +171,13 @@ class FullBudgetsTest {
     }
 
     private RawClient connectFrozen() throws IOException {
-        RawClient client = RawClient.withSession(servers.server(0).port(), BulkSession.TIMEOUT_MILLIS);
+        boolean tls = frozen.size() % 2 == 1;
+        Socket socket = tls ? tlsSockets.createSocket() : new Socket();
+        InetSocketAddress address = new InetSocketAddress(
+                ServerProcess.HOST, tls ? securePort : servers.server(0).port());
+        RawClient client = new RawClient(new FrameSocket(socket, address, PATIENCE_MILLIS, PATIENCE_MILLIS));
         frozen.add(client);
+        client.handshake(BulkSession.TIMEOUT_MILLIS);
         return client;
     }
 
@@ -169,7 +185,13 @@ class FullBudgetsTest {
         return (double) gauge(0, "zk_memory_" + budget + "_bytes") / gauge(0, "zk_memory_" + budget + "_limit_bytes");
     }
 
-    private static ServerOptions configure(ServerOptions options) {
+    private ServerOptions configure(ServerOptions options, Path keyFile) {
+        if (options.serverId() == 1) {
+            options.set("secureClientPort", String.valueOf(securePort))
+                    .set("secureClientPortAddress", ServerProcess.HOST)
+                    .set("ssl.keyStore.location", keyFile.toString())
+                    .set("ssl.clientAuth", "none");
+        }
         return options.heapMegabytes(HEAP_MEGABYTES)
                 .set("maxClientCnxns", "0")
                 .set("maxSessionTimeout", String.valueOf(BulkSession.TIMEOUT_MILLIS))

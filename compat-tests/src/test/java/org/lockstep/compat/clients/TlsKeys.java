@@ -1,5 +1,8 @@
 package org.lockstep.compat.clients;
 
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -13,6 +16,7 @@ import java.security.NoSuchAlgorithmException;
 import java.security.cert.Certificate;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import javax.net.SocketFactory;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 
 /** A certificate authority of its own, and files with keys that it vouches for, in every form that ZooKeeper knows. */
@@ -54,6 +58,12 @@ final class TlsKeys {
 
     X509Bundle client(String subject) throws Exception {
         return new CertificateBuilder().subject(subject).ecp256().buildIssuedBy(authority);
+    }
+
+    /** Makes client sockets that trust the authority, and have no key. */
+    SocketFactory sockets() throws IOException {
+        SslContextBuilder client = SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(authority.getCertificate());
+        return ((JdkSslContext) client.build()).context().getSocketFactory();
     }
 
     /** Writes a file with the key and its certificate; {@code type} is its ending, too. */
