@@ -65,7 +65,7 @@ public final class Backlog {
     }
 
     /**
-     * What the end of a session may take in one step if no other large one is under way. It covers every session that
+     * What the end of a session may take in one step if no other large one is running. It covers every session that
      * the default limits admit below feature level 6.
      */
     public long sessionEndBytesMax() {
