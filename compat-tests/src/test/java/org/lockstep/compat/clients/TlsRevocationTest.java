@@ -26,6 +26,14 @@ class TlsRevocationTest {
         return server.openssl("srvr", "-cert", key.toString(), "-key", key.toString());
     }
 
+    /** Tries again until the log has the reason, because the server limits the rate of these lines. */
+    private static void assertRefused(TlsServer server, Path key, String reason) throws Exception {
+        Await.until("a refusal with: " + reason, () -> {
+            assertFalse(ask(server, key).contains("Mode: "));
+            return server.process.logTail().contains(reason);
+        });
+    }
+
     @Test
     void revokedByAList() throws Exception {
         try (TlsServer server = new TlsServer(directory.resolve("server"), "pem", options -> options.set("ssl.crl", "true"))) {
@@ -35,9 +43,9 @@ class TlsRevocationTest {
             X509Bundle bad = issue(server, lists, "CN=bad");
             lists.revoke(bad, Instant.now());
             assertTrue(ask(server, server.keys.keyFile("good", good, "pem")).contains("Mode: standalone"));
-            assertFalse(ask(server, server.keys.keyFile("bad", bad, "pem")).contains("Mode: "));
-            assertFalse(ask(server, server.keys.keyFile("unknown", server.keys.client("CN=unknown"), "pem")).contains("Mode: "),
-                    "it names no list");
+            assertRefused(server, server.keys.keyFile("bad", bad, "pem"), "has been revoked");
+            assertRefused(server, server.keys.keyFile("unknown", server.keys.client("CN=unknown"), "pem"),
+                    "Could not determine revocation status");
             for (String version : List.of("-tls1_2", "-tls1_3")) {
                 String session = directory.resolve("session" + version).toString();
                 assertTrue(server.askAs(good, version, "-sess_out", session).contains("Mode: standalone"));
@@ -69,7 +77,7 @@ class TlsRevocationTest {
                 // It is not to be tried by a connection: one without a question holds it up.
                 Await.until("the signer", () -> Files.readString(log).contains("ACCEPT"));
                 assertTrue(ask(server, good).contains("Mode: standalone"), () -> "see " + directory);
-                assertFalse(ask(server, bad).contains("Mode: "));
+                assertRefused(server, bad, "has been revoked");
             } finally {
                 signer.destroyForcibly().waitFor();
             }
