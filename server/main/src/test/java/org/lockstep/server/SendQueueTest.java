@@ -16,8 +16,11 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.lockstep.wire.door.ClientDoor;
 
+@EnabledOnOs(OS.LINUX)
 class SendQueueTest {
     private static final int BYTES = 32 << 20;
 

@@ -19,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.frontend.handover.KeptClient;
 import org.lockstep.frontend.handover.KeptConnection;
@@ -28,6 +30,7 @@ import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.door.DetachedSocket;
 
 /** An answered ping promises that the session lives on, also between two processes. */
+@EnabledOnOs(OS.LINUX)
 class HeldConnectionsTest {
     private static final int TIMEOUT_MINUTES = 90;
     private static final String PING = "00000008fffffffe0000000b";
