@@ -5,13 +5,16 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Selector;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.bench.support.Background;
+import org.lockstep.bench.support.Sleep;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.compat.wire.BulkSession;
 import org.lockstep.compat.wire.FrameSocket;
@@ -28,11 +31,15 @@ final class WatcherFleet implements Closeable {
     private static final int CHANGES_AT_ONCE = 100;
     private static final int CONNECTS_AT_ONCE = 10;
     private static final int TICK_MILLIS = 20;
+    private static final int RETRY_MILLIS = 500;
+    /** All clients may end up at one server that is short of CPU. */
+    private static final Duration RESTORE_TIMEOUT = Duration.ofMinutes(6);
 
     private final List<InetSocketAddress> servers;
     private final List<String> paths;
     private final Selector selector = Selector.open();
     private final List<MovingWatcher> watchers = new ArrayList<>();
+    private @Nullable BulkSession writer;
 
     WatcherFleet(List<InetSocketAddress> servers, int watchesEach) throws IOException {
         this.servers = servers;
@@ -76,25 +83,51 @@ final class WatcherFleet implements Closeable {
 
     /** Returns whether all clients have their watches at another server in time. */
     boolean awaitRestored() throws IOException {
-        return runUntil(deadlineNanos(), watcher -> watcher.isWatching() && !watcher.isAtFirstServer());
+        long deadlineNanos = System.nanoTime() + RESTORE_TIMEOUT.toNanos();
+        return runUntil(deadlineNanos, watcher -> watcher.isWatching() && !watcher.isAtFirstServer());
     }
 
     /** Changes every znode, and returns how many watches have not fired. Gives up if the events stop coming. */
     long fireAll(InetSocketAddress server) throws IOException {
         long deadlineNanos = deadlineNanos();
-        try (BulkSession writer = new BulkSession(server)) {
-            for (int from = 0; from < paths.size() && System.nanoTime() - deadlineNanos < 0; from += CHANGES_AT_ONCE) {
-                int to = Math.min(paths.size(), from + CHANGES_AT_ONCE);
-                List<String> part = paths.subList(from, to);
-                Background<?> changing = Background.run("changes", () -> writer.change(part));
-                deadlineNanos = deadlineNanos();
-                runUntil(deadlineNanos, watcher -> watcher.fired() >= to);
-                changing.join();
-            }
+        for (int from = 0; from < paths.size() && System.nanoTime() - deadlineNanos < 0; from += CHANGES_AT_ONCE) {
+            int to = Math.min(paths.size(), from + CHANGES_AT_ONCE);
+            List<String> part = paths.subList(from, to);
+            Background<?> changing = Background.run("changes", () -> change(server, part));
+            deadlineNanos = deadlineNanos();
+            runUntil(deadlineNanos, watcher -> watcher.fired() >= to);
+            changing.join();
         }
         return watchers.stream()
                 .mapToLong(watcher -> paths.size() - watcher.fired())
                 .sum();
+    }
+
+    /** Retries, because a server drops its clients if its only peer stalls for lack of CPU. */
+    private void change(InetSocketAddress server, List<String> part) throws IOException {
+        long deadlineNanos = deadlineNanos();
+        while (true) {
+            try {
+                if (writer == null) {
+                    writer = new BulkSession(server);
+                }
+                writer.change(part);
+                return;
+            } catch (IOException e) {
+                closeWriter();
+                if (System.nanoTime() - deadlineNanos >= 0) {
+                    throw e;
+                }
+                Sleep.millis(RETRY_MILLIS);
+            }
+        }
+    }
+
+    private void closeWriter() throws IOException {
+        if (writer != null) {
+            writer.close();
+            writer = null;
+        }
     }
 
     /** Waits until the condition holds for every live client. Returns whether it holds for all. */
@@ -128,5 +161,6 @@ final class WatcherFleet implements Closeable {
     public void close() throws IOException {
         watchers.forEach(MovingWatcher::disconnect);
         selector.close();
+        closeWriter();
     }
 }
