@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.lockstep.ensemble.core.LogDamagedException;
 import org.lockstep.ensemble.core.LogFailedException;
@@ -54,7 +55,8 @@ public final class Tail implements AutoCloseable {
     private final TailFile[] files;
     private final SlotChain chain = new SlotChain();
     private volatile int current;
-    private volatile boolean failed;
+    /** Null while all is well. Either thread may be the one that stops the server, so both must report the cause. */
+    private volatile Supplier<LogFailedException> failure;
 
     private Tail(DataFiles directory, boolean flushes, StorageOptions options, TailMedium medium, Segments segments,
             ReuseRule rule) throws IOException {
@@ -271,8 +273,7 @@ public final class Tail implements AutoCloseable {
         try {
             files[current].rewind(LONG_FILES * (long) fileBytes);
         } catch (IOException e) {
-            failed = true;
-            throw LmdbEnv.failed(files[current].file(), "shorten", e);
+            throw fail(files[current].file(), "shorten", e);
         }
     }
 
@@ -320,8 +321,7 @@ public final class Tail implements AutoCloseable {
         try {
             return file.append(slots, prevIndexes, padBytes(), othersFlushed);
         } catch (IOException e) {
-            failed = true;
-            throw LmdbEnv.failed(file.file(), "append to", e);
+            throw fail(file.file(), "append to", e);
         }
     }
 
@@ -334,17 +334,22 @@ public final class Tail implements AutoCloseable {
             files[1 - newer].flushAppended();
             files[newer].flushAppended();
         } catch (IOException e) {
-            failed = true;
-            throw LmdbEnv.failed(files[newer].file(), "flush", e);
+            throw fail(files[newer].file(), "flush", e);
         } catch (LogFailedException e) {
-            failed = true;
+            failure = () -> new LogFailedException(e.getMessage(), e);
             throw e;
         }
     }
 
+    /** Refuses further calls before it builds the message, which queries the file system. */
+    private LogFailedException fail(Path file, String doing, IOException cause) {
+        failure = () -> LmdbEnv.failed(file, doing, cause);
+        return failure.get();
+    }
+
     private void requireSound() {
-        if (failed) {
-            throw new LogFailedException("an earlier write to " + files[current].file() + " failed; restart this server");
+        if (failure != null) {
+            throw failure.get();
         }
     }
 

@@ -363,7 +363,8 @@ class TailTest {
         LogFailedException failure = assertThrows(LogFailedException.class, () -> log.secure(slots(1, 1, 2, 10)));
         assertTrue(Thread.interrupted());
         assertTrue(failure.getMessage().contains("tail.0"), failure.getMessage());
-        assertThrows(LogFailedException.class, () -> log.secure(slots(1, 2, 3, 10)));
+        assertEquals(failure.getMessage(), assertThrows(LogFailedException.class, () -> log.secure(slots(1, 2, 3, 10))).getMessage());
+        assertEquals(failure.getMessage(), assertThrows(LogFailedException.class, log::sync).getMessage());
         log.close();
         directory.close();
         assertEquals(List.of(at(1, 0)), found(dir, FsyncPolicy.DURABLE).stream().map(Slot::position).toList());

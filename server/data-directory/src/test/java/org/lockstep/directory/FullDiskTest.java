@@ -101,7 +101,8 @@ class FullDiskTest {
             }
             LogFailedException failure = assertThrows(LogFailedException.class, () -> state.write(large));
             assertTrue(failure.getMessage().contains("no space left"), failure.getMessage());
-            assertThrows(LogFailedException.class, () -> state.write(new StoreFixtures.MapCheckpoint("m3")));
+            assertEquals(failure.getMessage(),
+                    assertThrows(LogFailedException.class, () -> state.write(new StoreFixtures.MapCheckpoint("m3"))).getMessage());
         }
         try (DataDirectory directory = openDirectory(small);
                 LmdbState state = LmdbState.open(directory, SMALL)) {

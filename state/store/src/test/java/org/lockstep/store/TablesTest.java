@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.state.Node;
 import org.lockstep.state.OutgoingState;
@@ -79,6 +80,15 @@ class TablesTest {
         tiny.store.check();
         assertTrue(merges + tiny.gauge("state.merges") > 0);
         assertEquals(tiny.fileBytes(), tiny.store.usedBytes());
+    }
+
+    @Test
+    void everyWriteAfterAFailureReportsItsCause() {
+        Thread.currentThread().interrupt(); // closes the file under the write
+        LogFailedException first = assertThrows(LogFailedException.class, () -> fill(1));
+        assertTrue(Thread.interrupted());
+        LogFailedException later = assertThrows(LogFailedException.class, () -> fill(1));
+        assertTrue(later.getMessage().endsWith(first.getMessage()), later::getMessage);
     }
 
     @Test

@@ -70,7 +70,7 @@ public final class LmdbState implements Store {
     private volatile DiskSpace diskSpace = DiskSpace.UNLIMITED;
     private volatile long deltaCount;
     private volatile long mergeBacklog;
-    private boolean failed;
+    private RuntimeException writeFailure;
     private final StateHealth health;
     private final FreePages.Reader freeList;
     private volatile FreePages freePages = FreePages.UNKNOWN;
@@ -432,18 +432,18 @@ public final class LmdbState implements Store {
     }
 
     private void modify(Runnable commits) {
-        if (failed) {
-            throw new LogFailedException("an earlier operation on " + env.file() + " failed; restart this server");
+        if (writeFailure != null) {
+            throw new LogFailedException(writeFailure.getMessage(), writeFailure);
         }
         try {
             commits.run();
         } catch (LmdbNativeException.PageCorruptedException | LmdbNativeException.PageNotFoundException
                 | DataDirectoryException e) {
-            failed = true;
-            throw told(e);
+            writeFailure = told(e);
+            throw writeFailure;
         } catch (LmdbException e) {
-            failed = true;
-            throw env.failed("write a checkpoint to", e);
+            writeFailure = env.failed("write a checkpoint to", e);
+            throw writeFailure;
         }
         usedBytes = env.usedBytes();
         freeBytes = countFreeBytes();

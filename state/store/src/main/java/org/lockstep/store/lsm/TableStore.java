@@ -61,7 +61,7 @@ public final class TableStore implements Store {
 
     private volatile DiskSpace diskSpace = DiskSpace.UNLIMITED;
     private volatile boolean mergeDue = true;
-    private boolean failed;
+    private @Nullable Throwable writeFailure;
 
     private interface Modification {
         void run() throws IOException;
@@ -228,11 +228,20 @@ public final class TableStore implements Store {
     }
 
     private void modify(String doing, Modification modification) {
-        if (failed) {
+        if (writeFailure != null) {
             throw new LogFailedException(
-                    "an earlier operation on " + versions.directory() + " failed; restart this server");
+                    "an earlier operation on " + versions.directory() + " failed: " + writeFailure.getMessage(),
+                    writeFailure);
         }
-        failed = true;
+        try {
+            runAndExplain(doing, modification);
+        } catch (RuntimeException | Error e) {
+            writeFailure = e;
+            throw e;
+        }
+    }
+
+    private void runAndExplain(String doing, Modification modification) {
         try {
             modification.run();
         } catch (IOException e) {
@@ -240,7 +249,6 @@ public final class TableStore implements Store {
         } catch (DataDirectoryException | InternalError e) {
             throw report(e);
         }
-        failed = false;
     }
 
     /** Makes a state from {@link #create}, which has been checked, the directory's own. */
