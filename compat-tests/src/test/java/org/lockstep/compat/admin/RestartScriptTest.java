@@ -246,6 +246,7 @@ class RestartScriptTest {
         List<String> common = new ArrayList<>(List.of(
                 "fsyncPolicy=no-sync",
                 "failureTimeout=6000", // a stalled JVM must not cut its peer off while the third restarts
+                "lagTimeout=off", // nobody may restart while a server lags
                 "admin.enableServer=false",
                 "clientPortAddress=" + HOST));
         for (int id = 1; count > 1 && id <= count; id++) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,6 +28,9 @@ class StandbyTest {
     private static final int HEALTHY = 0;
     private static final int PAUSED = 2;
     private static final int IN_FLIGHT = 20;
+
+    /** If a busy machine gets the server demoted a second time, it stays on standby for 64 failure timeouts. */
+    private static final Duration RELAPSE_LIMIT = Duration.ofMinutes(8);
 
     /** Long enough that a busy machine rarely looks like a sick server. */
     @RegisterExtension
@@ -57,7 +61,7 @@ class StandbyTest {
         });
         awaitProgress(writers);
 
-        Await.until("the return to the view", () -> isMember(ENSEMBLE.viewLine(PAUSED)));
+        Await.until("the return to the view", RELAPSE_LIMIT, () -> isMember(ENSEMBLE.viewLine(PAUSED)));
         awaitProgress(writers);
         for (Writer writer : writers) {
             writer.finish();

@@ -33,7 +33,6 @@ class EnsembleMonitoringTest {
     }
 
     private void form(int size) throws Exception {
-        ensemble.with("lagTimeout", "off");
         for (int id = 1; id <= size; id++) {
             servers.add(new MonitoredServer(ensemble, id));
         }

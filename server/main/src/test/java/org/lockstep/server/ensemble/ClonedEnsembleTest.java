@@ -39,8 +39,8 @@ class ClonedEnsembleTest {
 
     @BeforeEach
     void configure() {
-        original = new EmbeddedEnsemble(dir, "no-sync", 3).reconfigurable().with("lagTimeout", "off");
-        clone = new EmbeddedEnsemble(dir, "no-sync", 3).reconfigurable().with("lagTimeout", "off");
+        original = new EmbeddedEnsemble(dir, "no-sync", 3).reconfigurable();
+        clone = new EmbeddedEnsemble(dir, "no-sync", 3).reconfigurable();
     }
 
     @AfterEach

@@ -82,7 +82,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     /** Nobody is voted out for standing still some seconds. Each change of view takes seconds then: for tests that have none. */
     public EmbeddedEnsemble patient() {
-        return with("failureTimeout", "6000").with("lagTimeout", "off");
+        return with("failureTimeout", "6000");
     }
 
     /** Lets any client change the membership, down to one server. */
@@ -162,6 +162,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         cfg.setProperty("initLimit", "10");
         cfg.setProperty("syncLimit", "5");
         cfg.setProperty("slowTimeout", "60000");
+        cfg.setProperty("lagTimeout", "off"); // or a busy machine could keep a server on standby for minutes
         cfg.setProperty("maxSessionTimeout", "600000");
         cfg.setProperty("maxClientCnxns", "0");
         cfg.setProperty("4lw.commands.whitelist", "*");

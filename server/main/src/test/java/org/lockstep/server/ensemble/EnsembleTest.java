@@ -98,7 +98,7 @@ class EnsembleTest {
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync", "write-barrier"})
     void eachServerMayLeaveAndReturn(String policy) throws Exception {
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3).with("lagTimeout", "off")) {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3)) {
             ensemble.form();
             int[][] others = {{2, 3}, {1, 3}, {1, 2}};
             for (int id = 1; id <= 3; id++) {

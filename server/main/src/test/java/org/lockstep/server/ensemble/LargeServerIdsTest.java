@@ -31,7 +31,6 @@ class LargeServerIdsTest {
         return new EmbeddedEnsemble(dir, "no-sync", 0)
                 .withObserver(-1) // none: the default is server 0
                 .reconfigurable()
-                .with("lagTimeout", "off")
                 .with("bootstrap.wait", "0");
     }
 

@@ -38,7 +38,7 @@ class MissingVolumeTest {
     }
 
     private void configure(int size) {
-        ensemble = new EmbeddedEnsemble(temp, "durable", size).with("lagTimeout", "off");
+        ensemble = new EmbeddedEnsemble(temp, "durable", size);
         for (int id = 1; id <= size; id++) {
             ensemble.with(id, "dataLogDir", logDir(id).toString());
         }

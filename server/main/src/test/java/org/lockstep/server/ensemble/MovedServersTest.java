@@ -23,7 +23,7 @@ class MovedServersTest {
 
     @BeforeEach
     void startWithAStoredMembership() throws Exception {
-        ensemble = new EmbeddedEnsemble(dir, "no-sync", 3).reconfigurable().with("lagTimeout", "off");
+        ensemble = new EmbeddedEnsemble(dir, "no-sync", 3).reconfigurable();
         ensemble.form();
         ensemble.create(1, "/before");
         ensemble.reconfig(1, ensemble.line(3, "participant"), null);
