@@ -146,7 +146,7 @@ class EnsembleInGuest {
         ensemble.awaitDelivered(50, 0, 1, 2);
         long failedBefore = ensemble.on(0, () -> ensemble.members.get(0).view().viewId());
         Thread sleeper = new Thread(() -> ensemble.on(0, () -> {
-            RdmaMembers.sleep(4000);
+            RdmaMembers.sleep(2L * RdmaMembers.FAILURE_TIMEOUT_MILLIS);
             // Not knowing what was decided it writes on: into memory that is none any more.
             for (int i = 50; i < 60; i++) {
                 ensemble.members.get(0).submit(TcpMember.encode(1, 1000 + i));

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.ClassSelector;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -29,6 +30,11 @@ public final class GuestTests {
             if (test.isTest()) {
                 System.out.println(ManagementFactory.getRuntimeMXBean().getUptime() + " ms: " + test.getDisplayName());
             }
+        }
+
+        @Override
+        public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+            result.getThrowable().ifPresent(cause -> System.out.println("failed: " + test.getDisplayName() + ": " + cause));
         }
     }
 

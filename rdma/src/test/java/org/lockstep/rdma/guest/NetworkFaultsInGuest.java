@@ -2,6 +2,7 @@ package org.lockstep.rdma.guest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.rdma.guest.RdmaMembers.FAILURE_TIMEOUT_MILLIS;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.rdma.transport.Inside;
 import org.lockstep.rdma.transport.LaneCounts;
 import org.lockstep.rdma.transport.Polling;
@@ -21,9 +21,6 @@ import org.lockstep.rdma.transport.Polling;
  * {@code rdma/guest/switch.sh}. Every write has 10 kB, so it needs several full packets.
  */
 class NetworkFaultsInGuest {
-    /** Long, so that a slow emulator causes no view change. Set it to 1000 to measure with the product's default. */
-    private static final int FAILURE_TIMEOUT_MILLIS = Integer.getInteger("guest.failureTimeout", 6000);
-
     private static final int WRITE_BYTES = 10_000;
     private static final int WRITES_PER_ROUND = 5;
     /** Covers a failed probe and at least one retry. */
@@ -178,30 +175,12 @@ class NetworkFaultsInGuest {
     /** An RDMA address of null chooses by route. */
     private void start(IntFunction<String> rdmaAddresses, BiFunction<Integer, Integer, String> tcpHosts)
             throws IOException {
-        EnsembleOptions usual = RdmaMembers.CORE;
-        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(FAILURE_TIMEOUT_MILLIS);
-        EnsembleOptions core = new EnsembleOptions(
-                usual.voterIds(),
-                usual.policy(),
-                usual.heartbeatNanos(),
-                timeoutNanos,
-                5 * timeoutNanos,
-                usual.restartGraceNanos(),
-                usual.flushIntervalNanos(),
-                usual.patienceNanos(),
-                usual.minView(),
-                usual.bootstrapExpect(),
-                usual.windowSlots(),
-                usual.windowBytes(),
-                usual.slotBytesMax(),
-                usual.ensembleId());
         ensemble = new RdmaMembers(
                 index -> RdmaMembers.optionsAt(rdmaAddresses.apply(index))
                         .withPolling(Polling.EVENT, 0)
                         .withFailureTimeout(FAILURE_TIMEOUT_MILLIS),
                 tcpHosts,
-                RdmaMembers.COUNT,
-                core);
+                RdmaMembers.COUNT);
         ensemble.await("a view of three", () -> hasFullView(0) && hasFullView(1) && hasFullView(2));
         firstViewId = viewId();
     }

@@ -38,7 +38,8 @@ import org.lockstep.rdma.transport.RdmaTransport;
 /** Three servers in this process, over RDMA. Their logs are in memory. */
 final class RdmaMembers implements AutoCloseable {
     static final int COUNT = 3;
-    static final EnsembleOptions CORE = EnsembleOptions.of(List.of(1, 2, 3), FsyncPolicy.DURABLE, new UUID(3, 3));
+    /** An emulated server on a busy host stalls for seconds, and must not be voted out for that. */
+    static final int FAILURE_TIMEOUT_MILLIS = Integer.getInteger("guest.failureTimeout", 6000);
     private static final int QUEUE_BYTES = 2 << 20;
     private static final SelectStrategy SLEEP = (selectNow, hasTasks) -> hasTasks ? selectNow.get() : SelectStrategy.SELECT;
 
@@ -59,7 +60,7 @@ final class RdmaMembers implements AutoCloseable {
     RdmaMembers(UnaryOperator<RdmaOptions> how, int loops, int overTcp) throws IOException {
         // Tests that count what went over RDMA must not lose a lane to a slow moment of the emulator.
         this(index -> index == overTcp ? null
-                : how.apply(optionsAt("10.9.9.1").withFailureTimeout(Guest.TIMEOUT_MILLIS)), (from, to) -> "127.0.0.1", loops, CORE);
+                : how.apply(optionsAt("10.9.9.1").withFailureTimeout(Guest.TIMEOUT_MILLIS)), (from, to) -> "127.0.0.1", loops);
         awaitLanes(0, 1, 2);
     }
 
@@ -69,8 +70,8 @@ final class RdmaMembers implements AutoCloseable {
      * @param optionsOf by index; null for TCP
      * @param hosts the TCP address at which one server reaches another, by their ids
      */
-    RdmaMembers(IntFunction<RdmaOptions> optionsOf, BiFunction<Integer, Integer, String> hosts, int loops, EnsembleOptions core)
-            throws IOException {
+    RdmaMembers(IntFunction<RdmaOptions> optionsOf, BiFunction<Integer, Integer, String> hosts, int loops) throws IOException {
+        EnsembleOptions core = coreOptions();
         List<PeerAddress> all = new ArrayList<>();
         for (int id = 1; id <= COUNT; id++) {
             all.add(new PeerAddress(id, "127.0.0.1", freePort()));
@@ -94,6 +95,26 @@ final class RdmaMembers implements AutoCloseable {
         for (TcpMember member : members) {
             member.start();
         }
+    }
+
+    private static EnsembleOptions coreOptions() {
+        EnsembleOptions usual = EnsembleOptions.of(List.of(1, 2, 3), FsyncPolicy.DURABLE, new UUID(3, 3));
+        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(FAILURE_TIMEOUT_MILLIS);
+        return new EnsembleOptions(
+                usual.voterIds(),
+                usual.policy(),
+                usual.heartbeatNanos(),
+                timeoutNanos,
+                5 * timeoutNanos,
+                usual.restartGraceNanos(),
+                usual.flushIntervalNanos(),
+                usual.patienceNanos(),
+                usual.minView(),
+                usual.bootstrapExpect(),
+                usual.windowSlots(),
+                usual.windowBytes(),
+                usual.slotBytesMax(),
+                usual.ensembleId());
     }
 
     static RdmaOptions optionsAt(String address) {
