@@ -82,7 +82,7 @@
     <test.blockingClients>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.blockingClients>
     <!-- Most test JVMs end before the optimizing compiler pays off. Modules whose tests mostly compute override this. -->
     <test.workload>${test.blockingClients} -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.workload>
-    <!-- They use this instead, which only the quick tier sets. -->
+    <!-- They use this instead, which depends on the tier. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- The JDK that runs the tests. .ci/slow names a newer one. -->
     <test.javaHome>${java.home}</test.javaHome>
@@ -90,10 +90,11 @@
     <!-- A leak's report says where the buffer was allocated. A stack trace of every later access would cost much more. -->
     <test.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</test.leaks>
     <test.hugePages />
+    <test.verifier />
     <!-- 2 GiB is enough for the largest suite. -->
-    <test.jvmArgs>${jvm.opens} -Xmx2g ${test.workload} ${test.hugePages}</test.jvmArgs>
-    <!-- Servers in tests live for seconds. They skip the optimizing compiler. Older releases need the flag for Netty's events. -->
-    <servers.flags>-XX:TieredStopAtLevel=1,-Dio.netty.jfr.enabled=false,-Dio.netty.leakDetection.targetRecords=0</servers.flags>
+    <test.jvmArgs>${jvm.opens} -Xmx2g ${test.workload} ${test.hugePages} ${test.verifier}</test.jvmArgs>
+    <!-- Servers in tests live for seconds. They skip the optimizing compiler and the verifier. Older releases need the flag for Netty's events. -->
+    <servers.flags>-XX:TieredStopAtLevel=1,-XX:+UnlockDiagnosticVMOptions,-XX:-BytecodeVerificationRemote,-Dio.netty.jfr.enabled=false,-Dio.netty.leakDetection.targetRecords=0</servers.flags>
     <!-- For tests that start servers as processes. Only they read the reports of leaks. -->
     <test.processArgs>${test.jvmArgs} ${test.leaks} -Dservers.fastStart=${project.build.directory}/fast-start -Dservers.jvmFlags=${servers.flags}</test.processArgs>
   </properties>
@@ -266,7 +267,14 @@
     <profile>
       <!-- The slow tier alone. It needs root and system packages, which .ci/slow installs. -Dtest.tags=slow adds the release tier's tests. -->
       <id>slow</id>
-      <properties><test.tags>slow &amp; !release</test.tags><test.compiler /><test.forks>2</test.forks></properties>
+      <properties>
+        <test.tags>slow &amp; !release</test.tags>
+        <test.forks>2</test.forks>
+        <!-- With its usual inlining, the optimizing compiler takes a third of the CPU time. -->
+        <test.compiler>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.compiler>
+        <!-- The quick tier and the tests of the packages run with the verifier. -->
+        <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
+      </properties>
     </profile>
     <profile>
       <!-- Tests and packages the classes that are already in target/. CI compiles only once, in the quick tier. -->
