@@ -20,6 +20,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** A tree of three times the heap passes once through each tool, and stays the same. */
 @Tag("slow")
+@Tag("release")
 class LargeBackupTest {
     private static final int ZNODES = 500_000;
     private static final int HEAP_MEGABYTES = 64;

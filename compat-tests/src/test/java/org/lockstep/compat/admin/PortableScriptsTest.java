@@ -91,6 +91,7 @@ class PortableScriptsTest {
     }
 
     /** The JVM itself needs /proc, so only the scripts lose it. BusyBox's ps lacks the options of BSD's. */
+    @Tag("release")
     @Test
     void anEnsembleWithoutSetsidFlockOrProcAsOnMacOs() throws Exception {
         assertPrints("""

@@ -131,6 +131,7 @@ class RestartScriptTest {
         assertTrue(servers.get(2).run(0, "restart", "--when-safe").err().contains("started at once"));
     }
 
+    @Tag("release")
     @Test
     void aHandoverWaitsIfTheEnsembleLosesAVoterDuringTheWarmUp() throws Exception {
         start(3);
@@ -161,6 +162,7 @@ class RestartScriptTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aNewProcessThatFreezesIsReplaced() throws Exception {
         start(1);

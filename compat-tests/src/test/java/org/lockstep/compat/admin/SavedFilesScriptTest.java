@@ -90,6 +90,7 @@ class SavedFilesScriptTest {
     }
 
     /** The second case has the default charset of {@code java -jar} without a locale. Logs must not depend on it. */
+    @Tag("release")
     @ParameterizedTest(name = "{index}")
     @CsvSource({"données,''", "../data,-Dfile.encoding=US-ASCII"})
     void runsFromANonAsciiDirectoryWithoutALocale(String dataDir, String flags) throws Exception {

@@ -120,6 +120,7 @@ class ScriptHabitsTest {
         assertTrue(run.out().startsWith("1\n") && run.out().contains("own format: Lockstep "), run.toString());
     }
 
+    @Tag("release")
     @Test
     void aNewEnsembleIsStartedOneServerAfterTheOther() throws Exception {
         List<String> servers = new ArrayList<>();

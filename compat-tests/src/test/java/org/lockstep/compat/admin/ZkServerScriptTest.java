@@ -95,6 +95,7 @@ class ZkServerScriptTest {
     }
 
     /** An upgrade may leave the first release's script in charge, in a unit file or a runbook. */
+    @Tag("release")
     @Test
     void theScriptOfTheFirstReleaseStopsThisServer() throws Exception {
         Path oldBin = Files.createDirectories(directory.resolve("old/bin"));
@@ -332,6 +333,7 @@ class ZkServerScriptTest {
     }
 
     /** The client port is this server's own; the admin port, which it could not open, is not. */
+    @Tag("release")
     @Test
     void theDoctorTellsTheServersPortsFromThoseOfOthers() throws Exception {
         try (ServerSocket stranger = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {

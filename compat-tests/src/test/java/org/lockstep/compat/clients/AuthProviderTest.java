@@ -315,6 +315,7 @@ class AuthProviderTest {
         }
     }
 
+    @Tag("release")
     @Test
     void jarsOfOlderZooKeepersDo() throws Exception {
         for (String version : List.of("3.6.4", "3.7.2", "3.8.4")) {

@@ -111,6 +111,7 @@ class ClickHouseTest {
     }
 
     /** A scan reads a whole block of rows with one multiRead. Inserts must stay below jute.maxbuffer. */
+    @Tag("release")
     @Test
     void scansTablesThatExceedTheLimitsOfZooKeepersMultiRead() throws Exception {
         ClickHouseProcess clickHouse = start(ENSEMBLE.processes().addresses(), "");
@@ -140,6 +141,7 @@ class ClickHouseTest {
         assertEquals("0", clickHouse.query("SELECT generateSerialID('compressed')"));
     }
 
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(strings = {"use_xid_64", "pass_opentelemetry_tracing_context"})
     void theLogNamesAnUnsupportedOption(String option) throws Exception {

@@ -167,6 +167,7 @@ class CostlyRequestsTest {
         assertEquals(Code.NONODE.intValue(), modest.readReply().getErr(), "who has few watches can always have one more");
     }
 
+    @Tag("release")
     @Test
     void aClientThatComesBackToVeryManyWatches() throws Exception {
         RawClient client = session();
@@ -187,6 +188,7 @@ class CostlyRequestsTest {
     }
 
     /** Each of these lists would take 4 MB out of a request of 4 kB, and many of them are applied at once. */
+    @Tag("release")
     @Test
     void manySmallRequestsThatEachStandForMuch() throws Exception {
         RawClient client = session();

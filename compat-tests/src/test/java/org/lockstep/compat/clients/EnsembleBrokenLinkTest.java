@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,8 +61,14 @@ class EnsembleBrokenLinkTest {
         options.set("lagTimeout", "off"); // every view that is counted must be due to the link
     }
 
+    @Test
+    void clientsOfAllServersGoOnWritingWhileALinkIsCut() throws Exception {
+        clientsOfAllServersGoOnWriting(Trouble.CUT);
+    }
+
+    @Tag("release")
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CUT")
     void clientsOfAllServersGoOnWriting(Trouble trouble) throws Exception {
         Optional<String> reason = NetworkLab.unavailableReason();
         assertTrue(reason.isEmpty(), () -> "no network namespaces: " + reason.get());

@@ -29,6 +29,7 @@ class HangingAuditFileTest {
         deleteAndStop(0, 140, 256);
     }
 
+    @Tag("release")
     @Test
     void longerEntriesThanTheHeapHolds() throws Exception {
         deleteAndStop(50, 22, 96);

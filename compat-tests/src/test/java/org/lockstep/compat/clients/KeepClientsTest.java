@@ -367,6 +367,7 @@ class KeepClientsTest {
         survivor.checkAndWrite();
     }
 
+    @Tag("release")
     @Test
     void aNewProcessThatRunsOutOfDescriptorsGivesWayToAnOrdinaryStart() throws Exception {
         RestartableServer server = standalone("server", options -> {});
@@ -467,6 +468,7 @@ class KeepClientsTest {
         return new CreateRequest(prefix, null, Ids.OPEN_ACL_UNSAFE, mode.toFlag());
     }
 
+    @Tag("release")
     @Test
     void clientsMoveToOtherServersIfTheNewProcessDoesNotServeSoon() throws Exception {
         List<RestartableServer> servers = ensemble();

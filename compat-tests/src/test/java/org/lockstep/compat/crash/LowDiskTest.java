@@ -134,6 +134,7 @@ class LowDiskTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aHugeMultiIsRefusedAndSmallOnesFromVeryManyClientsFit() throws Exception {
         startStandalone();
@@ -157,6 +158,7 @@ class LowDiskTest {
         assertTrue(catchesUp(), server::logTail);
     }
 
+    @Tag("release")
     @Test
     void aStandbyAppliesABacklogInStepsThatFit() throws Exception {
         startEnsemble();
@@ -188,6 +190,7 @@ class LowDiskTest {
         awaitCreate();
     }
 
+    @Tag("release")
     @Test
     void scatteredEphemeralsAndDeletesInRandomOrderFit() throws Exception {
         startStandalone();
@@ -201,6 +204,7 @@ class LowDiskTest {
         awaitCreate();
     }
 
+    @Tag("release")
     @Test
     void endingASessionMayRewriteEveryParent() throws Exception {
         startStandalone();

@@ -17,8 +17,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.files.ReserveFile;
@@ -40,9 +38,18 @@ class SmallVolumeTest {
         servers.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void aSmallTreeFitsAndDeletesFreeAFullVolume(int serverCount) throws Exception {
+    @Test
+    void aSmallTreeFitsAndDeletesFreeAFullVolume() throws Exception {
+        fillAndFree(1);
+    }
+
+    @Tag("release")
+    @Test
+    void theSameHoldsForAnEnsemble() throws Exception {
+        fillAndFree(3);
+    }
+
+    private void fillAndFree(int serverCount) throws Exception {
         servers.start(scratch, serverCount, 100, SmallDiskServers.DEFAULT_RESERVE);
         ServerProcess first = servers.servers.get(0);
         ServerProcess last = servers.servers.get(serverCount - 1);

@@ -73,6 +73,7 @@ class ClonedHostsTest {
         assertTrue(copy.hasContacted(lab.staging.get(0)));
     }
 
+    @Tag("release")
     @Test
     void productionRefusesCopiesThatRunTheLastRelease() throws Exception {
         Release release = Release.latest();
@@ -91,6 +92,7 @@ class ClonedHostsTest {
         assertEachHasOnlyItsOwnWrites();
     }
 
+    @Tag("release")
     @Test
     void aMachineThatWasClonedWithItsConfigurationDoesNotLockTheOriginalOut() throws Exception {
         lab.startProduction();

@@ -111,6 +111,7 @@ class MigrationTrapsTest {
         assertEquals(client.getSessionId(), client.exists("/last", false).getEphemeralOwner());
     }
 
+    @Tag("release")
     @Test
     void serversThatAskEachOtherForProofsCannotBeFollowed() throws Exception {
         Path jaas = Files.writeString(directory.resolve("jaas.conf"), """

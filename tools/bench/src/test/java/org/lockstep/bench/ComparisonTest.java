@@ -45,6 +45,7 @@ class ComparisonTest {
         assertEquals(0, result.candidate("overload for 0 s: sessions lost, of 9"), result.output());
     }
 
+    @Tag("release")
     @Test
     void theLoadsOfLargeInstallationsRun() throws Exception {
         ShortComparison result = ShortComparison.run(directory, "--sides lockstep --only fan-out,small-beside-large,slow-fsync,io-threads --scale 0.002 --server-heap 256");
@@ -64,6 +65,7 @@ class ComparisonTest {
     }
 
     /** Lockstep's script needs the packaged server and tools, which this module's tests cannot rely on. */
+    @Tag("release")
     @Test
     void aSmallInstallationIsMeasured() throws Exception {
         String arguments = "--sides apache --only small --scale 0.01 --phases all=0,rate-200=2,idle=1,sessions=1,saturate=0.5";

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class FaultScenariosTest {
     /** Apache ZooKeeper's leader is the sick one. Only lower bounds are checked, which hold on any machine. */
+    @Tag("release")
     @Test
     void theScenariosInflictTheirFaults(@TempDir Path directory) throws Exception {
         ShortComparison result = ShortComparison.run(

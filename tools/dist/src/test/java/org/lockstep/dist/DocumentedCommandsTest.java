@@ -43,6 +43,7 @@ class DocumentedCommandsTest {
     }
 
     /** The page unpacks the tarball in the home directory, which run-commands.sh gives a non-ASCII name. */
+    @Tag("release")
     @Test
     void theInstallPageWorks() throws Exception {
         String output = run("docs/install.md", CANNOT_RUN.keySet(), Build.ROOT);

@@ -28,6 +28,7 @@ class PackagesTest {
         assertTrue(said.contains("== nothing is left"), said);
     }
 
+    @Tag("release")
     @Test
     @Tag("slow")
     void theManualsRecipeReplacesDebiansZooKeeper(@TempDir Path directory) throws Exception {

@@ -223,6 +223,7 @@ class ReportTest {
     }
 
     /** ZooKeeper's JVM does not start, so only the topic without it succeeds. */
+    @Tag("release")
     @Test
     @Tag("slow")
     void aFailedTopicIsMarkedAndDoesNotStopTheNext() throws Exception {
