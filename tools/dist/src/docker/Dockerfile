@@ -1,6 +1,6 @@
 # After mvn package, from the root of the source tree:
 #   docker build -t lockstep -t lockstep:0.6.0 --build-arg COMMIT=$(.mvn/commit.sh) -f tools/dist/src/docker/Dockerfile tools/dist
-FROM eclipse-temurin:25-jre
+FROM eclipse-temurin:25-jre-noble
 
 ENV ZOO_CONF_DIR=/conf ZOO_DATA_DIR=/data ZOO_DATA_LOG_DIR=/datalog ZOO_LOG_DIR=/logs \
     ZOO_TICK_TIME=2000 ZOO_INIT_LIMIT=5 ZOO_SYNC_LIMIT=2 ZOO_MAX_CLIENT_CNXNS=60 \

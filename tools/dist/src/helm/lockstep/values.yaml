@@ -1,5 +1,10 @@
 # docs/kubernetes.md explains installing, scaling and TLS.
 
+# The Service and the StatefulSet are named RELEASE-lockstep. nameOverride replaces 'lockstep', and fullnameOverride the whole name.
+# Set them only when you install: a new name means new, empty volumes.
+nameOverride: ""
+fullnameOverride: ""
+
 # The number of servers. Change it with 'helm upgrade', never with 'kubectl scale'.
 replicas: 3
 
@@ -57,6 +62,16 @@ disruptionBudget:
   enabled: true
   maxUnavailable: 1
 
+# Closes the servers' ports to other pods, except as listed here. Each list is the 'from' of a NetworkPolicy rule.
+networkPolicy:
+  enabled: false
+  # Ports 2181 and 2281. Empty means everybody.
+  clientsFrom: []
+  # Port 7000. Empty means everybody.
+  metricsFrom: []
+  # Port 8080, which backups use. Empty means nobody.
+  adminFrom: []
+
 # How long a deleted pod waits for its turn to stop. Keep this far below the time that an autoscaler gives a node to drain:
 # Karpenter deletes a pod this long before that deadline, whatever the disruption budget says.
 terminationGracePeriodSeconds: 3600
@@ -81,6 +96,9 @@ tolerations: []
 topologySpreadConstraints: []
 priorityClassName: ""
 podAnnotations: {}
+podLabels: {}
+# An existing ServiceAccount. The servers do not use the Kubernetes API.
+serviceAccountName: ""
 
 # For the servers' container, such as a JAAS file, a keytab or a provider's jar.
 extraEnv: []
@@ -91,5 +109,8 @@ extraVolumeMounts: []
 shrinkJob:
   # With a service mesh, keep the sidecar out or make it exit: otherwise the Job never ends.
   podAnnotations: {}
+  podLabels: {}
+  # It must exist before the upgrade, and with Argo CD before the installation.
+  serviceAccountName: ""
 
 clusterDomain: cluster.local

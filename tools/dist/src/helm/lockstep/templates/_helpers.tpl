@@ -1,16 +1,40 @@
 {{/* A StatefulSet's name may have 52 characters; Services and the Job add a suffix. */}}
 {{- define "lockstep.name" -}}
-{{- $name := contains "lockstep" .Release.Name | ternary .Release.Name (printf "%s-lockstep" .Release.Name) -}}
-{{- $name | replace "." "-" | trunc 52 | trimSuffix "-" -}}
+{{- $chart := .Values.nameOverride | default "lockstep" -}}
+{{- $name := contains $chart .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $chart) -}}
+{{- .Values.fullnameOverride | default $name | replace "." "-" | trunc 52 | trimSuffix "-" -}}
 {{- end }}
 
 {{- define "lockstep.domain" -}}
 {{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
+{{/* Follows either override, so that two ensembles in one release do not select each other's pods. */}}
+{{- define "lockstep.appName" -}}
+{{ coalesce .Values.fullnameOverride .Values.nameOverride "lockstep" }}
+{{- end }}
+
 {{- define "lockstep.selector" -}}
-app.kubernetes.io/name: lockstep
+app.kubernetes.io/name: {{ include "lockstep.appName" . }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* Not the servers' labels: the Services and the disruption budget must not select the Job's pod. */}}
+{{- define "lockstep.jobSelector" -}}
+app.kubernetes.io/name: {{ include "lockstep.appName" . }}-shrink
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* Takes a selector and the user's labels. */}}
+{{- define "lockstep.podLabels" -}}
+{{- $selector := first . -}}
+{{ $selector }}
+{{- range $key, $value := last . }}
+  {{- if hasKey (fromYaml $selector) $key }}
+    {{- fail (printf "podLabels cannot set %s: the chart selects its pods by that label" $key) }}
+  {{- end }}
+{{ quote $key }}: {{ quote $value }}
+{{- end }}
 {{- end }}
 
 {{- define "lockstep.labels" -}}
@@ -60,11 +84,8 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 {{- end }}
 
-{{- define "lockstep.tlsVolume" -}}
-- name: tls
-  secret:
-    secretName: {{ required "tls.enabled needs tls.existingSecret: a Secret with tls.key, tls.crt and ca.crt" .Values.tls.existingSecret | quote }}
-    defaultMode: 288
+{{- define "lockstep.tlsSecret" -}}
+{{ required "tls.enabled needs tls.existingSecret: a Secret with tls.key, tls.crt and ca.crt" .Values.tls.existingSecret | quote }}
 {{- end }}
 
 {{/*

@@ -13,15 +13,15 @@ spec:
   backoffLimit: 0
   template:
     metadata:
-      # Not the servers' labels: the Services and the disruption budget must not select this pod.
-      labels:
-        app.kubernetes.io/name: lockstep-shrink
-        app.kubernetes.io/instance: {{ .Release.Name | quote }}
+      labels: {{- include "lockstep.podLabels" (list (include "lockstep.jobSelector" .) .Values.shrinkJob.podLabels) | nindent 8 }}
       {{- with .Values.shrinkJob.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
       {{- include "lockstep.pod" . | nindent 6 }}
+      {{- with .Values.shrinkJob.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       restartPolicy: Never
       containers:
         - name: shrink
@@ -45,6 +45,7 @@ spec:
             {{- if .Values.tls.enabled }}
             - {name: tls, mountPath: /run/secrets/tls, readOnly: true}
             {{- end }}
+      # Argo CD also runs this Job before the first installation, when no ConfigMap or Secret exists.
       volumes:
         - {name: tmp, emptyDir: {}}
         - name: chart
@@ -52,5 +53,6 @@ spec:
         - name: super
           secret: {secretName: {{ include "lockstep.superSecret" . | quote }}, defaultMode: 288, optional: true}
         {{- if .Values.tls.enabled }}
-        {{- include "lockstep.tlsVolume" . | nindent 8 }}
+        - name: tls
+          secret: {secretName: {{ include "lockstep.tlsSecret" . }}, defaultMode: 288, optional: true}
         {{- end }}

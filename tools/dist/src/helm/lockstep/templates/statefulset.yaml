@@ -15,7 +15,7 @@ spec:
     matchLabels: {{- include "lockstep.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "lockstep.selector" . | nindent 8 }}
+      labels: {{- include "lockstep.podLabels" (list (include "lockstep.selector" .) .Values.podLabels) | nindent 8 }}
       annotations:
         checksum/config: {{ include (print .Template.BasePath "/configmap.yaml") . | sha256sum | quote }}
         {{- with .Values.podAnnotations }}
@@ -23,6 +23,9 @@ spec:
         {{- end }}
     spec:
       {{- include "lockstep.pod" . | nindent 6 }}
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       {{- /* With --reuse-values, a release of an earlier chart lacks the value. */}}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | default 3600 | int }}
       {{- with .Values.topologySpreadConstraints }}
@@ -109,7 +112,8 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
         {{- if .Values.tls.enabled }}
-        {{- include "lockstep.tlsVolume" . | nindent 8 }}
+        - name: tls
+          secret: {secretName: {{ include "lockstep.tlsSecret" . }}, defaultMode: 288}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

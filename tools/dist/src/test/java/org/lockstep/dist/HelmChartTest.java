@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +45,9 @@ class HelmChartTest {
                 metrics: {serviceMonitor: {enabled: true, interval: 1m, labels: {release: prometheus}}},
                 podSecurityContext: {runAsUser: null}, nodeSelector: {disk: ssd}, tolerations: [{operator: Exists}],
                 affinity: {nodeAffinity: {}}, priorityClassName: high, podAnnotations: {a: b},
-                extraEnv: [{name: A, value: b}], shrinkJob: {podAnnotations: {inject: "false"}},
+                extraEnv: [{name: A, value: b}], podLabels: {team: "1"}, serviceAccountName: servers,
+                shrinkJob: {podAnnotations: {inject: "false"}, podLabels: {team: "2"}, serviceAccountName: hooks},
+                networkPolicy: {enabled: true, metricsFrom: [{podSelector: {}}], adminFrom: [{podSelector: {}}]},
                 extraVolumes: [{name: jaas, secret: {secretName: s}}], extraVolumeMounts: [{name: jaas, mountPath: /j}],
                 topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule}]
                 """);
@@ -52,6 +55,7 @@ class HelmChartTest {
                 List.of(
                         "ConfigMap",
                         "Job",
+                        "NetworkPolicy",
                         "PodDisruptionBudget",
                         "Service",
                         "Service",
@@ -76,6 +80,10 @@ class HelmChartTest {
         assertEquals("s", set.named(POD + "volumes", "jaas").text("secret/secretName"));
         assertEquals("/j", set.named(CONTAINER + "volumeMounts", "jaas").text("mountPath"));
         assertEquals("false", Node.ofKind(objects, "Job").text("spec/template/metadata/annotations/inject"));
+        assertEquals("1", set.text("spec/template/metadata/labels/team"));
+        assertEquals("servers", set.text(POD + "serviceAccountName"));
+        assertEquals("2", Node.ofKind(objects, "Job").text("spec/template/metadata/labels/team"));
+        assertEquals("hooks", Node.ofKind(objects, "Job").text(POD + "serviceAccountName"));
         assertTrue(set.named(CONTAINER + "env", "SERVER_JVMFLAGS").text("value").endsWith(" -Da=$$(b)"));
         List<String> config =
                 Node.ofKind(objects, "ConfigMap").text("data/zoo.cfg").lines().toList();
@@ -115,14 +123,91 @@ class HelmChartTest {
                         .text("port"));
     }
 
+    @Test
+    void aParentChartCanEnableAndNameSeveralEnsembles() throws Exception {
+        Path charts = Files.createDirectory(directory.resolve("charts"));
+        Commands.succeed(List.of("cp", "-R", CHART, charts.toString()));
+        Files.writeString(directory.resolve("Chart.yaml"), """
+                apiVersion: v2
+                name: parent
+                version: 1.0.0
+                dependencies:
+                  - {name: lockstep, version: '*', alias: first, condition: first.enabled}
+                  - {name: lockstep, version: '*', alias: second, condition: second.enabled}
+                  - {name: lockstep, version: '*', alias: third, condition: third.enabled}
+                """);
+        Files.writeString(directory.resolve("values.yaml"), """
+                first: {enabled: true, fullnameOverride: zookeeper}
+                second: {enabled: true, nameOverride: locks}
+                third: {enabled: false}
+                """);
+        List<Node> objects = Node.parse(Commands.succeed(List.of("helm", "template", "app", directory.toString())));
+        List<Node> sets = Node.allOfKind(objects, "StatefulSet");
+        assertEquals(List.of("zookeeper", "app-locks"), names(sets.stream()));
+        for (Node set : sets) {
+            String name = set.text("metadata/name");
+            Stream<Node> services = Node.allOfKind(objects, "Service").stream()
+                    .filter(service -> selects(service.map("spec/selector"), set.map("spec/template/metadata/labels")));
+            assertEquals(List.of(name, name + "-servers", name + "-ready"), names(services));
+        }
+    }
+
+    private static List<String> names(Stream<Node> objects) {
+        return objects.map(object -> object.text("metadata/name")).toList();
+    }
+
+    /** Argo CD runs it before it creates anything else. */
+    @Test
+    void theJobNeedsNoOtherObject() throws Exception {
+        Node job = Node.ofKind(Node.parse(render(TLS + ", serviceAccountName: servers")), "Job");
+        assertFalse(job.at(POD + "serviceAccountName").exists());
+        for (Node volume : job.list(POD + "volumes")) {
+            if (!volume.at("emptyDir").exists()) {
+                String source = volume.at("secret").exists() ? "secret" : "configMap";
+                assertEquals("true", volume.text(source + "/optional"), volume.toString());
+            }
+        }
+    }
+
+    @Test
+    void theNetworkPolicyKeepsThePeerAndAdminPortsPrivate() throws Exception {
+        List<Node> objects = Node.parse(
+                render("networkPolicy: {enabled: true, clientsFrom: [{podSelector: {matchLabels: {app: kafka}}}]}"));
+        Node policy = Node.ofKind(objects, "NetworkPolicy");
+        Map<String, String> server = Node.ofKind(objects, "StatefulSet").map("spec/template/metadata/labels");
+        Map<String, String> hook = Node.ofKind(objects, "Job").map("spec/template/metadata/labels");
+        assertEquals(server, policy.map("spec/podSelector/matchLabels"));
+        assertTrue(openPorts(policy, server).contains("all"));
+        assertTrue(openPorts(policy, hook).contains("all"));
+        assertEquals(List.of("2181", "2281", "7000"), openPorts(policy, Map.of("app", "kafka")));
+        assertEquals(List.of("7000"), openPorts(policy, Map.of("app", "other")));
+    }
+
+    private static List<String> openPorts(Node policy, Map<String, String> labels) {
+        return policy.list("spec/ingress").stream()
+                .filter(rule -> !rule.at("from").exists()
+                        || rule.list("from").stream().anyMatch(peer -> selects(peer.map("podSelector/matchLabels"), labels)))
+                .flatMap(rule -> rule.at("ports").exists()
+                        ? rule.list("ports").stream().map(port -> port.text("port"))
+                        : Stream.of("all"))
+                .toList();
+    }
+
     private static boolean selects(Map<String, String> selector, Map<String, String> labels) {
         return labels.entrySet().containsAll(selector.entrySet());
     }
 
     /** 'helm upgrade --reuse-values' uses the defaults of the installed chart, which lack the newer values. */
     @Test
-    void theGracePeriodIsLongWithoutItsValue() throws Exception {
-        Node set = Node.ofKind(Node.parse(render("terminationGracePeriodSeconds: null")), "StatefulSet");
+    void newerValuesMayBeMissing() throws Exception {
+        String text = render("""
+                terminationGracePeriodSeconds: null, networkPolicy: null, nameOverride: null, fullnameOverride: null,
+                podLabels: null, serviceAccountName: null, shrinkJob: {podLabels: null, serviceAccountName: null}
+                """);
+        Node set = Node.ofKind(Node.parse(text), "StatefulSet");
+        assertEquals(
+                Map.of("app.kubernetes.io/name", "lockstep", "app.kubernetes.io/instance", "zk"),
+                set.map("spec/selector/matchLabels"));
         assertEquals("3600", set.text(POD + "terminationGracePeriodSeconds"));
     }
 
@@ -130,6 +215,8 @@ class HelmChartTest {
     @CsvSource(delimiter = '|', textBlock = """
             replicas: 0                                                 | replicas
             replicaCount: 5                                             | replicaCount
+            fullnameOverride: Zoo_Keeper                                | fullnameOverride
+            podLabels: {app.kubernetes.io/name: x}                      | podLabels cannot set
             storage: {size: ten}                                        | size
             config: {tickTime: "1\\nskipACL=yes"}                       | tickTime
             config: {server.9: x}                                       | config.server.9 cannot be set

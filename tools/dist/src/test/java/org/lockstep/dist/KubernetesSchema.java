@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
 import io.kubernetes.client.openapi.models.V1Job;
+import io.kubernetes.client.openapi.models.V1NetworkPolicy;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Secret;
 import io.kubernetes.client.openapi.models.V1Service;
@@ -38,6 +39,7 @@ final class KubernetesSchema {
                 case "v1 Service" -> V1Service.validateJsonElement(json);
                 case "apps/v1 StatefulSet" -> V1StatefulSet.validateJsonElement(json);
                 case "batch/v1 Job" -> V1Job.validateJsonElement(json);
+                case "networking.k8s.io/v1 NetworkPolicy" -> V1NetworkPolicy.validateJsonElement(json);
                 case "policy/v1 PodDisruptionBudget" -> V1PodDisruptionBudget.validateJsonElement(json);
                 case "monitoring.coreos.com/v1 ServiceMonitor" -> requireFit(document.value(), serviceMonitor());
                 default -> throw new IllegalArgumentException("unknown type " + type);

@@ -1,0 +1,34 @@
+{{- /* With --reuse-values, a release of an earlier chart lacks the value. */}}
+{{- $policy := .Values.networkPolicy | default dict }}
+{{- if $policy.enabled }}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "lockstep.name" . }}
+  labels: {{- include "lockstep.labels" . | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "lockstep.selector" . | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {{- include "lockstep.selector" . | nindent 14 }}
+        - podSelector:
+            matchLabels: {{- include "lockstep.jobSelector" . | nindent 14 }}
+    # Both ports, because old pods still use the other one while an upgrade turns TLS on or off.
+    - ports: [{port: 2181}, {port: 2281}]
+      {{- with $policy.clientsFrom }}
+      from: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- if .Values.metrics.enabled }}
+    - ports: [{port: 7000}]
+      {{- with $policy.metricsFrom }}
+      from: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
+    {{- with $policy.adminFrom }}
+    - ports: [{port: 8080}]
+      from: {{- toYaml . | nindent 8 }}
+    {{- end }}
+{{- end }}
