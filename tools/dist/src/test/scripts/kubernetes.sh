@@ -358,6 +358,33 @@ scenario_manifest() {
     uninstall kubectl delete --filename "$MANIFEST" --wait=false
 }
 
+# replace_statefulset SED_SCRIPT: edits zookeeper.yaml, and takes the steps of docs/clickhouse.md.
+replace_statefulset() {
+    sed -i "$1" zookeeper.yaml
+    kubectl delete statefulset zookeeper --cascade=foreground
+    kubectl apply -f zookeeper.yaml
+}
+
+scenario_weights() {
+    name=zookeeper
+    sed "s/IMAGE/$(sed -n 's/^ *image: //p' "$MANIFEST")/; s/NAMESPACE/$namespace/" "$scripts/weighted.yaml" >zookeeper.yaml
+    kubectl apply -f zookeeper.yaml
+    await "ZooKeeper is ready" is_settled 3
+    zk_cli create /hello world 2>&1 | grep Created
+
+    say only the server is replaced
+    replace_statefulset 's/value: apache/value: lockstep/'
+    await "the first pod names the remedy" logged "$name-0" 'WARN.*podManagementPolicy: Parallel'
+    kubectl exec "$name-0" -- zkServer.sh doctor | grep '^warn.*podManagementPolicy: Parallel'
+
+    say the pods start together
+    replace_statefulset 's/OrderedReady/Parallel/; s/publishNotReadyAddresses: false/publishNotReadyAddresses: true/'
+    connect 3
+    zk_cli get /hello 2>/dev/null | grep world
+    assert_no_restarts
+    stop_clients
+}
+
 tar -xzf "$DIST"/target/lockstep-*.tar.gz
 INSTALLATION=$(echo "$PWD"/lockstep-*)
 CLIENT_CLASSPATH="$DIST/target/test-classes:$INSTALLATION/lib/*:$INSTALLATION/lib/cli/*"

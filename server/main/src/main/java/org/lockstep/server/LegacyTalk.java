@@ -107,7 +107,7 @@ final class LegacyTalk implements AutoCloseable {
                     missing.removeAll(known.keySet());
                     LOG.info("Waiting for all servers before taking over the newest ZooKeeper data; missing: {}. Stop ZooKeeper on "
                             + "those machines and start Lockstep there, with their own version-2 directory or a copy "
-                            + "from another server", missing);
+                            + "from another server. In Kubernetes, replace all pods at once, with podManagementPolicy: Parallel", missing);
                 }
             }
             pause();
