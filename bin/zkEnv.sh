@@ -185,7 +185,7 @@ use_native_dir() {
     export LD_LIBRARY_PATH=$NATIVE_DIR${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
 }
 
-# find_archive server|tools: sets ARCHIVE to the file with those classes, already parsed and verified, and ARCHIVE_FLAGS. False if
+# find_archive server|tools|cache: sets ARCHIVE to the file with those classes, already parsed and verified, and ARCHIVE_FLAGS. False if
 # 'zkServer.sh prepare' has not written it for this JVM and these jars. The JVM has further checks, and starts without it if one fails.
 find_archive() {
     local jar
@@ -198,16 +198,18 @@ find_archive() {
     done
     [[ -r $ARCHIVE.sum && $(<"$ARCHIVE.sum") == "$(archive_checksums)" ]] || return 1
     if [[ $ARCHIVE == *.aot ]]; then
-        ARCHIVE_FLAGS+=("-XX:AOTCache=$ARCHIVE" '-Xlog:aot*=off,cds*=off,class+path=off')
+        ARCHIVE_FLAGS+=("-XX:AOTCache=$ARCHIVE")
     else
-        ARCHIVE_FLAGS+=("-XX:SharedArchiveFile=$ARCHIVE" -Xshare:auto '-Xlog:cds*=off,class+path=off')
+        ARCHIVE_FLAGS+=("-XX:SharedArchiveFile=$ARCHIVE" -Xshare:auto)
     fi
+    ARCHIVE_FLAGS+=('-Xlog:cds*=off,class+path=off')
+    ((JAVA_MAJOR < 25)) || ARCHIVE_FLAGS+=('-Xlog:aot*=off')
 }
 
-# name_archive server|tools: sets ARCHIVE. From JDK 25 on, the server's is an AOT cache, which also has profiles for the JIT.
+# name_archive server|tools|cache: sets ARCHIVE. From JDK 25 on, the server also has an AOT cache, which adds profiles for the JIT.
 name_archive() {
-    ARCHIVE=$SERVER_LIB/lockstep-$1-$JAVA_VERSION
-    if [[ $1 == server ]] && ((JAVA_MAJOR >= 25)); then ARCHIVE+=.aot; else ARCHIVE+=.jsa; fi
+    ARCHIVE=$SERVER_LIB/lockstep-$1-$JAVA_VERSION.jsa
+    [[ $1 != cache ]] || ARCHIVE=$SERVER_LIB/lockstep-server-$JAVA_VERSION.aot
 }
 
 # Prints the checksum of ARCHIVE, because the JVM can crash on a damaged one. From JDK 25 on, adds those of the files it was made

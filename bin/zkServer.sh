@@ -8,6 +8,8 @@ while [[ -L $self ]]; do link=$(readlink "$self") && [[ $link == /* ]] && self=$
 [[ ${1:-} != --config || -d ${2:-.} ]] || { echo "Error: --config $2 is not a directory" >&2; exit 1; }
 # shellcheck source=bin/zkEnv.sh
 . "$LOCKSTEP_HOME/bin/zkEnv.sh"
+# shellcheck source=bin/jvm.bash
+. "$LOCKSTEP_HOME/bin/jvm.bash"
 
 readonly START_TENTHS=300
 readonly STOP_TENTHS=300
@@ -134,36 +136,6 @@ has_ended() {
     ! kill -0 "$pid" 2>/dev/null || [[ $(cut -d ' ' -f 3 "/proc/$pid/stat" 2>/dev/null) == Z ]]
 }
 
-# Sets TUNING, the flags for speed and memory. docs/production.md says what they gain. LockstepProcess has a copy.
-find_tuning() {
-    # G1 never moves what takes half of a region. In smaller ones large znodes would leave no room in one piece for a large answer.
-    TUNING=(-XX:+IgnoreUnrecognizedVMOptions -XX:G1HeapRegionSize=4m)
-    # Also with one CPU, where the serial collector's pauses would look like failures. Unlike UseG1GC, this yields to a user's choice.
-    ((JAVA_MAJOR > 26)) || TUNING+=(-XX:+AlwaysActAsServerClassMachine)
-    # The heap starts small and grows with the load. Unlike -Xms, this suits any -Xmx.
-    [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *InitialRAM* ]] || TUNING+=(-XX:InitialRAMPercentage=0)
-    # A member that is still compiling delays everybody's writes. Less inlining halves the optimizing compiler's work.
-    if grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$CFG"; then
-        TUNING+=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=7)
-    fi
-    # By default, an idle JVM wakes up 24 times a second to update jstat's counters and to look for unused monitors.
-    TUNING+=(-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=1000)
-    ((JAVA_MAJOR >= 25)) || TUNING+=(-XX:PerfDataSamplingInterval=1000)
-}
-
-# False if the user's flags could stop the JVM when they are combined with the server's archive.
-flags_allow_archive() {
-    local conflicts='-X(share:on|X:(ArchiveClasses|AOT|\+AutoCreateShared))'
-    name_archive server
-    if [[ $ARCHIVE == *.aot ]]; then
-        # An AOT cache excludes every flag for class data sharing, and a file of flags may contain one.
-        conflicts+='|-Xshare|-XX:(Shared|DumpLoadedClassList|\+RecordDynamic|VMOptionsFile|Flags=)|[[:space:]]@'
-        # Without G1, the JVM exits if the cache's objects do not fit into the initial heap.
-        conflicts+='|Use(Serial|Parallel|Shenandoah|Z)GC|-UseG1GC|ActAsServerClassMachine'
-    fi
-    [[ ! "$SERVER_JVMFLAGS ${JVMFLAGS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" =~ $conflicts ]]
-}
-
 # Sets CMD, the server's whole command line.
 build_command() {
     local -a flags=("${OPENS[@]}" -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$ZOO_LOG_DIR" "-XX:OnOutOfMemoryError=kill -9 %p"
@@ -175,8 +147,7 @@ build_command() {
     flags+=(-Dlockstep.main=org.lockstep.server.Main)
     find_tuning
     flags+=("${TUNING[@]}")
-    if flags_allow_archive; then
-        find_archive server || :
+    if choose_archive; then
         flags+=("${ARCHIVE_FLAGS[@]}")
     fi
     if [[ -f $ZOOCFGDIR/logback.xml ]]; then
@@ -212,11 +183,11 @@ unpack_native_libraries() {
     use_native_dir
 }
 
-# Writes the class archives of the server and of the scripts' helpers, in a training run on a directory that is thrown away.
+# Writes the class archives of the server and of the scripts' helpers, in training runs on a directory that is thrown away.
 # Without them everything works, but starts more slowly.
 make_archives() {
     [[ -w $SERVER_LIB && -z ${LOCKSTEP_SERVER_JAR:-}${LOCKSTEP_CLI_CLASSPATH:-} ]] || return 0
-    ! { find_archive server && find_archive tools; } || return 0
+    ! { find_archive server && find_archive tools && ! lacks_cache; } || return 0
     unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS NOTIFY_SOCKET
     # They are renamed within one file system, so a concurrent start never maps half a file.
     new=$(mktemp -d "$SERVER_LIB/.prepare.XXXXXX") || return 0
@@ -225,45 +196,52 @@ make_archives() {
     trap '{ kill -KILL $(jobs -p); wait; } 2>/dev/null; rm -rf "$new" "$dir"' EXIT
     trap 'exit 1' HUP INT TERM
     jvm=("$JAVA" "${OPENS[@]}" -Xmx512m -XX:-UsePerfData)
-    name_archive server
-    if [[ $ARCHIVE == *.aot ]]; then
-        # Adapters are machine code, which can crash an image that runs on another CPU than it was built on.
-        jvm+=("-XX:AOTConfiguration=$new/recording" -XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
-        # The jar's manifest names the others. With lib/*, the cache would depend on the order in which the directory lists them.
-        jvm+=(-cp "$SERVER_JAR")
-        recording=(-XX:AOTMode=record)
-        load_seconds=$TRAINING_SECONDS
-    else
-        recording=("-XX:ArchiveClassesAtExit=$new/server" -XX:TieredStopAtLevel=1 -cp "$SERVER_CLASSPATH")
-        load_seconds=0
+    if ! { write_archives && write_cache; }; then
+        tail -n 3 "$dir/out" >&2
+        echo "A class archive could not be written, so the server will start more slowly. Run prepare again with 600 MB of free" \
+            "memory, and 150 MB of free space in both $SERVER_LIB and ${dir%/*}." >&2
     fi
-    "${jvm[@]}" "${recording[@]}" "-Djava.io.tmpdir=$dir" "-Dlogback.configurationFile=$LOCKSTEP_HOME/conf/logback.xml" \
-        org.lockstep.server.TrainingRun "$dir" "$load_seconds" &>"$dir/out" &
+}
+
+lacks_cache() { ((JAVA_MAJOR >= 25)) && ! find_archive cache; }
+
+# start_training LOAD_SECONDS FLAG...: sets trainer to the process id.
+start_training() {
+    rm -rf "$dir/run" && mkdir "$dir/run"
+    "${jvm[@]}" "${@:2}" "-Djava.io.tmpdir=$dir/run" "-Dlogback.configurationFile=$LOCKSTEP_HOME/conf/logback.xml" \
+        org.lockstep.server.TrainingRun "$dir/run" "$1" &>"$dir/out" &
     trainer=$!
-    until [[ -s $dir/zoo.cfg ]] || has_ended "$trainer"; do sleep 0.1; done
+}
+
+write_archives() {
+    # The jar's manifest names the others. With lib/*, an image's archive would depend on the order in which the directory lists them.
+    local classpath=$SERVER_JAR
+    ((JAVA_MAJOR >= 25)) || classpath=$SERVER_CLASSPATH
+    start_training 0 "-XX:ArchiveClassesAtExit=$new/server" -XX:TieredStopAtLevel=1 -cp "$classpath"
+    until [[ -s $dir/run/zoo.cfg ]] || has_ended "$trainer"; do sleep 0.1; done
     # A JVM cannot write an archive while it uses one.
     name_archive tools
     rm -f "$ARCHIVE"
     if [[ -f $CLI_JAR ]] && USERS_CLASSPATH='' run_java "-XX:ArchiveClassesAtExit=$new/tools" \
-        org.lockstep.cli.local.StartWait "$dir/zoo.cfg" "$trainer" &>/dev/null; then
+        org.lockstep.cli.local.StartWait "$dir/run/zoo.cfg" "$trainer" &>/dev/null; then
         install_archive "$new" tools
     fi
-    if ! { wait "$trainer" && assemble_cache "$new" "${jvm[@]}" &>"$dir/out" && install_archive "$new" server; }; then
-        tail -n 3 "$dir/out" >&2
-        echo "No class archive was written, so the server will start more slowly. Run prepare again with 600 MB of free memory," \
-            "and 150 MB of free space in both $SERVER_LIB and ${dir%/*}." >&2
-    fi
+    wait "$trainer" && install_archive "$new" server
 }
 
-# assemble_cache DIRECTORY JAVA FLAG...: turns the recording there, if any, into an AOT cache. With -XX:AOTCacheOutput, the training
-# JVM would start this one itself, but it would hold on to its memory meanwhile, and report success for half a cache.
-assemble_cache() {
-    [[ -f $1/recording ]] || return 0
-    "${@:2}" -XX:AOTMode=create "-XX:AOTCache=$1/server" &
-    wait $!
+write_cache() {
+    lacks_cache || return 0
+    # Adapters are machine code, which can crash an image that runs on another CPU than it was built on.
+    local flags=("-XX:AOTConfiguration=$new/recording" -XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -cp "$SERVER_JAR")
+    start_training "$TRAINING_SECONDS" "${flags[@]}" -XX:AOTMode=record
+    wait "$trainer" || return 1
+    # With -XX:AOTCacheOutput, the training JVM would start this one itself, but it would hold on to its memory meanwhile, and
+    # report success for half a cache.
+    "${jvm[@]}" "${flags[@]}" -XX:AOTMode=create "-XX:AOTCache=$new/cache" &>"$dir/out" &
+    wait $! && install_archive "$new" cache
 }
 
-# install_archive DIRECTORY server|tools
+# install_archive DIRECTORY server|tools|cache
 install_archive() {
     name_archive "$2"
     # An archive that a power failure has cut short would crash the JVM at every start.

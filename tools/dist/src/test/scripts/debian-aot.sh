@@ -51,10 +51,10 @@ zkServer.sh prepare 2>/given/complaint &
 prepare=$!
 await "the cache is being assembled" pgrep --parent $prepare --full AOTMode=create >/given/writer
 # Its own output appears too briefly to wait for.
-echo incomplete >"$(compgen -G "$LIB/.prepare.*")/server"
+echo incomplete >"$(compgen -G "$LIB/.prepare.*")/cache"
 kill -KILL "$(</given/writer)"
 wait $prepare
-grep 'No class archive was written' /given/complaint
+grep 'A class archive could not be written' /given/complaint
 [[ ! -e $cache ]]
 
 dpkg --purge lockstep

@@ -29,7 +29,7 @@ class PrepareTest {
         assertTrue(Commands.succeed(List.of(script, "print-cmd")).contains(archiveName));
 
         List<Path> archives = find("lib/.*\\.(jsa|aot)");
-        assertEquals(2, archives.size(), archives.toString());
+        assertEquals(2, find("lib/.*\\.jsa").size(), archives.toString());
         for (Path archive : archives) {
             byte[] bytes = Files.readAllBytes(archive);
             Arrays.fill(bytes, bytes.length / 4, bytes.length / 2, (byte) 0);
