@@ -1,6 +1,11 @@
 # Sourced by zkServer.sh: chooses the server's JVM flags for speed and memory.
 # shellcheck shell=bash
 
+# Below this CPU limit, the optimizing compiler uses up the quota, and the whole server is throttled.
+readonly OPTIMIZER_MILLICORES=500
+# What a server needs beside its heap and the collector's tables.
+readonly NATIVE_MIB=128
+
 readonly OTHER_COLLECTOR='\+Use(Serial|Parallel|Shenandoah|Z)GC|-UseG1GC|(\+Never|-Always)ActAsServerClassMachine'
 # Such a file may contain any flag.
 readonly FLAG_FILE='-XX:(VMOptionsFile|Flags)=|[[:space:]]@'
@@ -30,6 +35,57 @@ find_tuning() {
     # By default, an idle JVM wakes up 24 times a second to update jstat's counters and to look for unused monitors.
     TUNING+=(-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=1000)
     ((JAVA_MAJOR >= 25)) || TUNING+=(-XX:PerfDataSamplingInterval=1000)
+}
+
+# users_size REGEX: prints the size in MiB that the last such flag gives, or 0 if it is missing or not decimal.
+users_size() {
+    local unit=1 pattern='^0*([0-9]+)([kKmMgGtT]?)$'
+    if ! { user_sets ".*[[:space:]]($1)([^[:space:]]*)" && [[ ${BASH_REMATCH[2]} =~ $pattern ]]; }; then
+        echo 0
+        return
+    fi
+    case ${BASH_REMATCH[2]} in
+        [kK]) unit=$((1 << 10)) ;;
+        [mM]) unit=$((1 << 20)) ;;
+        [gG]) unit=$((1 << 30)) ;;
+        [tT]) unit=$((1 << 40)) ;;
+    esac
+    echo $((BASH_REMATCH[1] * unit >> 20))
+}
+
+# heap_fits HEAP_MIB LIMIT_MIB
+heap_fits() { (($1 <= $2 / 2 || $1 + $1 / 16 + NATIVE_MIB <= $2)); }
+
+# keep_heap_small LIMIT_MIB: makes the JVM collect garbage rather than grow the heap, so that only live data can reach the limit.
+# -Xmx stays: the server's budgets follow it, so a lower one would refuse watches and ephemerals that fit.
+keep_heap_small() {
+    local initial
+    initial=$(users_size '-Xms|-XX:InitialHeapSize=|-XX:MinHeapSize=')
+    if ((initial == 0)) || ! heap_fits "$initial" "$1"; then
+        LIMIT_FLAGS+=("-Xms$(($1 / 4))m")
+    fi
+    ! user_sets "$OTHER_COLLECTOR" || return 0
+    user_sets '-Xmn|NewSize|NewRatio' || LIMIT_FLAGS+=("-XX:MaxNewSize=$(($1 / 32 * 4))m") # whole regions
+    user_sets GCTimeRatio || LIMIT_FLAGS+=(-XX:GCTimeRatio=1)
+    user_sets 'HeapFreeRatio|-Xm(in|ax)f' || LIMIT_FLAGS+=(-XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30)
+}
+
+# find_limit_flags MILLICORES MEMORY_BYTES: sets LIMIT_FLAGS, which follow the user's flags. An empty argument means no limit.
+# The properties are for ResourceLimits, which reports the choice.
+find_limit_flags() {
+    local millicores=$1 mebibytes=${2:+$(($2 >> 20))} IFS=,
+    LIMIT_FLAGS=()
+    if ! user_sets "$FLAG_FILE"; then
+        if [[ -n $millicores ]] && ((millicores < OPTIMIZER_MILLICORES)); then
+            user_sets 'TieredStopAtLevel|TieredCompilation|CompilationMode' || LIMIT_FLAGS+=(-XX:TieredStopAtLevel=1)
+        fi
+        if [[ -n $mebibytes ]] && ! heap_fits "$(users_size '-Xmx|-XX:MaxHeapSize=')" "$mebibytes"; then
+            keep_heap_small "$mebibytes"
+        fi
+    fi
+    ((${#LIMIT_FLAGS[@]} == 0)) || LIMIT_FLAGS+=("-Dlockstep.limits.flags=${LIMIT_FLAGS[*]}")
+    [[ -z $millicores ]] || LIMIT_FLAGS+=("-Dlockstep.limits.millicores=$millicores")
+    [[ -z $mebibytes ]] || LIMIT_FLAGS+=("-Dlockstep.limits.mebibytes=$mebibytes")
 }
 
 # False if the JVM would reject the AOT cache. It would then map no archive at all, not even its own.

@@ -8,6 +8,8 @@ while [[ -L $self ]]; do link=$(readlink "$self") && [[ $link == /* ]] && self=$
 [[ ${1:-} != --config || -d ${2:-.} ]] || { echo "Error: --config $2 is not a directory" >&2; exit 1; }
 # shellcheck source=bin/zkEnv.sh
 . "$LOCKSTEP_HOME/bin/zkEnv.sh"
+# shellcheck source=bin/cgroup.bash
+. "$LOCKSTEP_HOME/bin/cgroup.bash"
 # shellcheck source=bin/jvm.bash
 . "$LOCKSTEP_HOME/bin/jvm.bash"
 
@@ -157,10 +159,11 @@ build_command() {
         flags+=(-Dzookeeper.datadir.autocreate=false)
     fi
     warn_about_unknown_flags "$SERVER_JVMFLAGS ${JVMFLAGS:-}"
-    # The user's flags are split at blanks, as in ZooKeeper, and come last: the JVM takes the last of two that contradict.
+    # The user's flags are split at blanks, as in ZooKeeper, and follow the tuning: the JVM takes the last of two that contradict.
     # shellcheck disable=SC2206
     local -a users=($SERVER_JVMFLAGS ${JVMFLAGS:-})
-    CMD=("$JAVA" "${flags[@]}" "${JMX_FLAGS[@]}" -cp "$CLASSPATH" "${users[@]}" "$ZOOMAIN" "$CFG")
+    find_limit_flags "$(cpu_limit_millicores /proc/self)" "$(memory_limit_bytes /proc/self)"
+    CMD=("$JAVA" "${flags[@]}" "${JMX_FLAGS[@]}" -cp "$CLASSPATH" "${users[@]}" "${LIMIT_FLAGS[@]}" "$ZOOMAIN" "$CFG")
 }
 
 ready_server() {

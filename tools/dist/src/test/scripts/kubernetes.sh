@@ -375,7 +375,9 @@ scenario_weights() {
     say only the server is replaced
     replace_statefulset 's/value: apache/value: lockstep/'
     await "the first pod names the remedy" logged "$name-0" 'WARN.*podManagementPolicy: Parallel'
-    kubectl exec "$name-0" -- zkServer.sh doctor | grep '^warn.*podManagementPolicy: Parallel'
+    kubectl exec "$name-0" -- zkServer.sh doctor >diagnosis || :
+    grep '^warn.*podManagementPolicy: Parallel' diagnosis
+    grep '^ok *limits *384 MiB; JVM flags added: -Xms96m' diagnosis
 
     say the pods start together
     replace_statefulset 's/OrderedReady/Parallel/; s/publishNotReadyAddresses: false/publishNotReadyAddresses: true/'

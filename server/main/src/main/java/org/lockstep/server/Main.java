@@ -65,6 +65,9 @@ public final class Main {
             config.notices().forEach(LOG::info);
             config.warnings().forEach(LOG::warn);
             DirectoryHazards.of(config).forEach(LOG::warn);
+            ResourceLimits limits = ResourceLimits.ofThisProcess();
+            limits.summary().ifPresent(summary -> LOG.info("Limited to {}", summary));
+            limits.heapWarning().ifPresent(LOG::warn);
             FilterProbe.run();
             NativeLibraries.loadFromDataDirectory(config).ifPresent(LOG::info);
             FatalHandler halt = haltOnFailure();

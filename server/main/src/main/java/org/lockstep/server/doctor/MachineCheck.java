@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import org.lockstep.server.ResourceLimits;
 import org.lockstep.wire.door.FileReserve;
 
 /** Memory, open files and the clock. The limits of a container count as the machine's. */
@@ -13,8 +14,10 @@ final class MachineCheck {
     private MachineCheck() {}
 
     static void run(Report report) {
+        ResourceLimits limits = ResourceLimits.ofThisProcess();
+        limits.summary().ifPresent(summary -> report.ok("limits", summary));
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-            memory(Runtime.getRuntime().maxMemory() >> 20, system.getTotalMemorySize() >> 20, report);
+            memory(Runtime.getRuntime().maxMemory() >> 20, Math.min(system.getTotalMemorySize() >> 20, limits.mebibytes()), report);
             files(system.getMaxFileDescriptorCount(), report);
         }
         clock(report);

@@ -1,0 +1,46 @@
+package org.lockstep.server;
+
+import java.util.Optional;
+import java.util.StringJoiner;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The cgroup limits that the start script found, and the JVM flags that bin/jvm.bash chose for them.
+ *
+ * @param millicores the CPU limit, or {@link Long#MAX_VALUE}
+ * @param mebibytes the memory limit, or {@link Long#MAX_VALUE}
+ */
+@NullMarked
+public record ResourceLimits(long millicores, long mebibytes, String flags) {
+    private static final long UNLIMITED = Long.MAX_VALUE;
+
+    public static ResourceLimits ofThisProcess() {
+        return new ResourceLimits(
+                Long.getLong("lockstep.limits.millicores", UNLIMITED),
+                Long.getLong("lockstep.limits.mebibytes", UNLIMITED),
+                System.getProperty("lockstep.limits.flags", "").replace(',', ' '));
+    }
+
+    /** Empty if there are no limits. */
+    public Optional<String> summary() {
+        StringJoiner limits = new StringJoiner(" and ");
+        if (millicores != UNLIMITED) {
+            limits.add(millicores + " millicores");
+        }
+        if (mebibytes != UNLIMITED) {
+            limits.add(mebibytes + " MiB");
+        }
+        return limits.length() == 0
+                ? Optional.empty()
+                : Optional.of(limits + "; JVM flags added: " + (flags.isEmpty() ? "none" : flags));
+    }
+
+    Optional<String> heapWarning() {
+        long heap = Runtime.getRuntime().maxMemory() >> 20;
+        return heap < mebibytes
+                ? Optional.empty()
+                : Optional.of("The heap may grow to " + heap + " MiB, but the memory limit is " + mebibytes
+                        + " MiB: the kernel will kill this server if its clients need that much."
+                        + " Raise the limit, or lower the heap (-Xmx or ZK_SERVER_HEAP) to half of it");
+    }
+}
