@@ -79,6 +79,9 @@ chart() {
     echo secret >/tmp/password
     printf 'server.%s=zk-%s.zk:2888:3888\n' 1 0 2 1 3 2 >/chart/zoo.cfg
     export ZK_SUPER_PASSWORD_FILE=/tmp/password
+    mkdir /data/version-2
+    [[ $(HOSTNAME=zk-2 bash /tmp/given/files/start.sh 2>&1 || echo "exit code $?") == *'no log/version-2'*'exit code 2' ]]
+    mkdir /datalog/version-2
     HOSTNAME=zk-2 bash /tmp/given/files/start.sh >/dev/null
     expect "$digest"$'\n3' grep -hE '^(Digest|3$)' /conf/zoo.cfg /data/myid
     (

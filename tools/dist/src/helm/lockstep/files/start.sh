@@ -7,6 +7,13 @@ join_key_and_certificate() {
     cmp -s /conf/keystore.new /conf/keystore.pem || mv /conf/keystore.new /conf/keystore.pem
 }
 
+# With fullnameOverride, the claim may be one that ZooKeeper's chart left. Importing its snapshot without its logs would lose writes.
+if [[ -d /data/version-2 && ! -d /datalog/version-2 && ! -d /data/lockstep-3 ]]; then
+    echo "Error: this volume has ZooKeeper's data/version-2, but no log/version-2. To import it, create that directory" \
+        "and move ZooKeeper's log.* files there. Otherwise use a new volume claim." >&2
+    exit 2
+fi
+
 # The pod with ordinal 0 is server 1.
 export ZOO_MY_ID=$((${HOSTNAME##*-} + 1))
 
