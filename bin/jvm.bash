@@ -65,7 +65,7 @@ keep_heap_small() {
         LIMIT_FLAGS+=("-Xms$(($1 / 4))m")
     fi
     ! user_sets "$OTHER_COLLECTOR" || return 0
-    user_sets '-Xmn|NewSize|NewRatio' || LIMIT_FLAGS+=("-XX:MaxNewSize=$(($1 / 32 * 4))m") # whole regions
+    user_sets '-Xmn|NewSize|NewRatio' || LIMIT_FLAGS+=("-XX:MaxNewSize=$((4 * ($1 / 32)))m") # whole regions
     user_sets GCTimeRatio || LIMIT_FLAGS+=(-XX:GCTimeRatio=1)
     user_sets 'HeapFreeRatio|-Xm(in|ax)f' || LIMIT_FLAGS+=(-XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30)
 }

@@ -186,7 +186,8 @@ class HelmChartTest {
     private static List<String> openPorts(Node policy, Map<String, String> labels) {
         return policy.list("spec/ingress").stream()
                 .filter(rule -> !rule.at("from").exists()
-                        || rule.list("from").stream().anyMatch(peer -> selects(peer.map("podSelector/matchLabels"), labels)))
+                        || rule.list("from").stream()
+                                .anyMatch(peer -> selects(peer.map("podSelector/matchLabels"), labels)))
                 .flatMap(rule -> rule.at("ports").exists()
                         ? rule.list("ports").stream().map(port -> port.text("port"))
                         : Stream.of("all"))

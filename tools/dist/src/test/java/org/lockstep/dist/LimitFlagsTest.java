@@ -82,8 +82,10 @@ class LimitFlagsTest {
             500 | 384  | -XX:+UseParallelGC                | -Xms96m
             250 | 384  | @flags                            | ''
             """)
-    void theUsersFlagsWinUnlessTheHeapCannotFit(int millicores, long mebibytes, String given, String expected) throws Exception {
-        String flags = bash(given, "find_limit_flags " + millicores + " " + (mebibytes << 20) + "; echo \"${LIMIT_FLAGS[*]}\"");
+    void theUsersFlagsWinUnlessTheHeapCannotFit(int millicores, long mebibytes, String given, String expected)
+            throws Exception {
+        String flags = bash(
+                given, "find_limit_flags " + millicores + " " + (mebibytes << 20) + "; echo \"${LIMIT_FLAGS[*]}\"");
         assertEquals(expected.replace("EARLY", COLLECT_EARLY), flags.replaceFirst(" ?-Dlockstep.*", ""));
     }
 
@@ -98,7 +100,8 @@ class LimitFlagsTest {
                 SERVER_JVMFLAGS=-Xmx1000m JVMFLAGS=$2
                 . ./common.bash; . ./cgroup.bash; . ./jvm.bash
                 """ + commands;
-        return Commands.succeed(List.of("bash", "-c", script, "bash", directory.toString(), jvmFlags)).strip();
+        return Commands.succeed(List.of("bash", "-c", script, "bash", directory.toString(), jvmFlags))
+                .strip();
     }
 
     private String mount(String root, String name, String fileSystem) {

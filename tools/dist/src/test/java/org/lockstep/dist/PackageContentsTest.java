@@ -125,7 +125,8 @@ class PackageContentsTest {
     @Test
     void theDebPutsEveryCommandOnThePathWithCompletion() {
         Set<String> commands = new TreeSet<>(tarball.below("bin/").files().keySet());
-        commands.removeAll(Set.of("zkEnv.sh", "common.bash", "completion.bash", "restart.bash", "jvm.bash", "cgroup.bash"));
+        commands.removeAll(
+                Set.of("zkEnv.sh", "common.bash", "completion.bash", "restart.bash", "jvm.bash", "cgroup.bash"));
         assertTrue(commands.contains("lockstep"), commands.toString());
         for (String command : commands) {
             assertEquals("/usr/share/lockstep/bin/" + command, deb.links().get("usr/bin/" + command));
