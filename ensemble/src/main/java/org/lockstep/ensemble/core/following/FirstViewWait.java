@@ -29,6 +29,7 @@ final class FirstViewWait {
         return "a new ensemble starts once bootstrap.expect=" + expected + " voters are connected, and servers "
                 + missing
                 + " are missing"
+                + (present.isEmpty() ? ". Start them now (in Kubernetes, with podManagementPolicy: Parallel)" : "")
                 + (expected > majority
                         ? ". To start with a majority, set bootstrap.expect=" + majority + " on every server"
                         : "");

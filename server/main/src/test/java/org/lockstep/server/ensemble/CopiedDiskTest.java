@@ -49,6 +49,7 @@ class CopiedDiskTest {
                 LogLines log = new LogLines()) {
             ensemble.start(1);
             ensemble.await("server 1 names the setting", () -> log.has("bootstrap.expect=3"));
+            ensemble.await("and the remedy for pods", () -> log.has("podManagementPolicy: Parallel"));
             ensemble.stop(1);
             copy(ensemble.dataDir(1), ensemble.dataDir(2));
             ensemble.form();
