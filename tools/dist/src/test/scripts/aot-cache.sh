@@ -2,7 +2,7 @@
 # In a container of the image: the server uses its AOT cache if it can, and otherwise silently falls back to its archive or its jars.
 cache=$(echo /lockstep/lib/lockstep-server-*.aot)
 
-# starts_from cache|archive|jar [JVM_FLAG...]: the JVM loads the server's main class from there, prints nothing, and exits.
+# starts_from cache|archive|jar [JVM_FLAG...]: the JVM loads classes from there, prints nothing, and exits.
 starts_from() {
     local output origin=jar
     echo "from the $*"
@@ -10,7 +10,7 @@ starts_from() {
     output=$(JVMFLAGS="${*:2} -Xlog:class+load:/tmp/classes --dry-run" zkServer.sh start-foreground 2>&1) || { echo "$output"; exit 1; }
     if grep -vE '^(ZooKeeper (remote )?JMX|Using config)' <<<"$output"; then exit 1; fi
     if grep -q 'org.lockstep.server.Main source: shared' /tmp/classes; then origin=cache; fi
-    if grep -q 'org.lockstep.server.Main source: shared.*(top)' /tmp/classes; then origin=archive; fi
+    if grep -q 'source: shared.*(top)' /tmp/classes; then origin=archive; fi
     [[ $origin == "$1" ]]
 }
 
