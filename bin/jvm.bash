@@ -59,15 +59,18 @@ heap_fits() { (($1 <= $2 / 2 || $1 + $1 / 16 + NATIVE_MIB <= $2)); }
 # keep_heap_small LIMIT_MIB: makes the JVM collect garbage rather than grow the heap, so that only live data can reach the limit.
 # -Xmx stays: the server's budgets follow it, so a lower one would refuse watches and ephemerals that fit.
 keep_heap_small() {
-    local initial
+    local initial young=-XX:MaxNewSize=
     initial=$(users_size '-Xms|-XX:InitialHeapSize=|-XX:MinHeapSize=')
     if ((initial == 0)) || ! heap_fits "$initial" "$1"; then
         LIMIT_FLAGS+=("-Xms$(($1 / 4))m")
+        # G1 would shrink the young generation for mixed collections, and then grow the heap because they are so frequent.
+        young=-Xmn
     fi
     ! user_sets "$OTHER_COLLECTOR" || return 0
-    user_sets '-Xmn|NewSize|NewRatio' || LIMIT_FLAGS+=("-XX:MaxNewSize=$((4 * ($1 / 32)))m") # whole regions
+    user_sets '-Xmn|NewSize|NewRatio' || LIMIT_FLAGS+=("$young$((4 * ($1 / 32)))m") # whole regions
     user_sets GCTimeRatio || LIMIT_FLAGS+=(-XX:GCTimeRatio=1)
-    user_sets 'HeapFreeRatio|-Xm(in|ax)f' || LIMIT_FLAGS+=(-XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30)
+    # G1 counts garbage as used here, so any minimum would grow the heap a little in every cycle.
+    user_sets 'HeapFreeRatio|-Xm(in|ax)f' || LIMIT_FLAGS+=(-XX:MinHeapFreeRatio=0 -XX:MaxHeapFreeRatio=30)
 }
 
 # find_limit_flags MILLICORES MEMORY_BYTES: sets LIMIT_FLAGS, which follow the user's flags. An empty argument means no limit.

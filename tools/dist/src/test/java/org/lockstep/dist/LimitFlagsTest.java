@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How the start script reads each layout of cgroups, and which flags it chooses. ImageTest has real limits. */
 class LimitFlagsTest {
     private static final String V1_UNLIMITED = "9223372036854771712";
-    private static final String COLLECT_EARLY = "-XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30";
+    private static final String COLLECT_EARLY = "-XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=0 -XX:MaxHeapFreeRatio=30";
 
     @TempDir
     private Path directory;
@@ -72,13 +72,13 @@ class LimitFlagsTest {
             499 | 2048 | -Xms1000m                         | -XX:TieredStopAtLevel=1
             500 | 2048 | ''                                | ''
             250 | 2048 | -XX:TieredStopAtLevel=4           | ''
-            500 | 384  | -Xmx1024m -Xms1024m               | -Xms96m -XX:MaxNewSize=48m EARLY
+            500 | 384  | -Xmx1024m -Xms1024m               | -Xms96m -Xmn48m EARLY
             500 | 384  | -Xmx1g -XX:MaxHeapSize=196608k    | ''
             500 | 4096 | -Xms128M -Xmx4G                   | -XX:MaxNewSize=512m EARLY
             500 | 8192 | -Xms7g -Xmx7g                     | ''
             500 | 160  | -Xmx33554432                      | ''
             500 | 384  | -Xmn32m                           | -Xms96m EARLY
-            500 | 384  | -XX:GCTimeRatio=9 -Xminf0.5       | -Xms96m -XX:MaxNewSize=48m
+            500 | 384  | -XX:GCTimeRatio=9 -Xminf0.5       | -Xms96m -Xmn48m
             500 | 384  | -XX:+UseParallelGC                | -Xms96m
             250 | 384  | @flags                            | ''
             """)
