@@ -51,6 +51,7 @@ class OneLowDiskTest {
     private static final int KEPT_MEGABYTES = 25;
     private static final int LOW_MEGABYTES = 50;
     private static final int EXHAUSTED_MEGABYTES = 14;
+    private static final int FULL_MEGABYTES = 3;
     private static final int TIMEOUT_MILLIS = 120_000;
     private static final String STOPPED = "its disk is too full";
 
@@ -80,7 +81,8 @@ class OneLowDiskTest {
         Await.logged(sick, "metricsProvider.httpPort: listening");
         Await.until(sick, () -> scrape().lines().anyMatch(line -> line.matches("lockstep_disk_low 1(\\.0)?")));
 
-        grow(EXHAUSTED_MEGABYTES + 4);
+        leaveFree(FULL_MEGABYTES);
+        grow(2 * FULL_MEGABYTES);
         ensemble.server(1).kill();
 
         Await.view(first, "1,3");

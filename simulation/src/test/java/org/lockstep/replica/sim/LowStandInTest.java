@@ -4,12 +4,14 @@ import static org.lockstep.replica.sim.SimulationFailure.require;
 import static org.lockstep.replica.sim.World.MILLI;
 import static org.lockstep.replica.sim.World.SECOND;
 
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.fsync.FsyncPolicy;
 
-/** Server 3 has a low disk, and stands in for server 2, which keeps crashing. No write at server 1 may fail. */
+/** Server 3 has a low disk, and has to stand in for server 2. */
 @Tag("slow")
 class LowStandInTest {
     private static final int VIEW_CHANGES_MAX = 5;
@@ -18,10 +20,10 @@ class LowStandInTest {
     @ValueSource(longs = {1, 2})
     void itHandsOverToARelapsedServerOnlyWhenItsSpaceRunsOut(long seed) {
         Simulation simulation = new Simulation(SimConfig.withDefaultTimeouts(seed, 3, 0, FsyncPolicy.DURABLE), null);
-        simulation.runScript(() -> script(simulation));
+        simulation.runScript(() -> crashRepeatedly(simulation));
     }
 
-    private static Void script(Simulation simulation) {
+    private static Void crashRepeatedly(Simulation simulation) {
         World world = simulation.world();
         Machine low = simulation.machine(3);
         Bystander bystander = new Bystander(simulation, 1, new Bystander.Load(200 * MILLI, 100, 2 * SECOND));
@@ -39,6 +41,35 @@ class LowStandInTest {
         world.runUntil(world.now() + 3 * SECOND);
         require(low.replica().status().view() == null, "an exhausted server stays in the view%n%s", simulation);
         bystander.leave();
+        return null;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void itSpendsItsReserveFileOnAFailedMemberButNotOnItsOwnLinks(boolean survivorRestarts) {
+        Simulation simulation = new Simulation(SimConfig.withDefaultTimeouts(1, 3, 0, FsyncPolicy.DURABLE), null);
+        simulation.runScript(() -> cutLinksThenCrash(simulation, survivorRestarts));
+    }
+
+    private static Void cutLinksThenCrash(Simulation simulation, boolean survivorRestarts) {
+        World world = simulation.world();
+        Machine low = simulation.machine(3);
+        AtomicBoolean released = new AtomicBoolean();
+        low.replica().lowDisk().setReserveFileListener(needed -> released.compareAndSet(false, needed));
+        low.setFreeDisk(FreeDisk.EXHAUSTED);
+        Network network = simulation.network();
+        for (Runnable step : List.<Runnable>of(() -> network.cut(2, 3), () -> network.isolate(3), network::heal)) {
+            world.runUntil(world.now() + 5 * SECOND);
+            step.run();
+        }
+        require(!world.runTo(released::get, 5 * SECOND), "a broken link has cost the reserve file");
+
+        simulation.machine(2).kill(false);
+        if (survivorRestarts) {
+            simulation.machine(1).kill(false);
+            simulation.machine(1).start();
+        }
+        require(world.runTo(released::get, 8 * SECOND), "the reserve file stays unused%n%s", simulation);
         return null;
     }
 

@@ -84,7 +84,7 @@ public final class ReserveFile {
         }
         try (RandomAccessFile out = new RandomAccessFile(file, "rw")) {
             truncate(out, keptBytes);
-            LOG.warn("Writes may need this server: released {} kB of {} in order to catch up", released >> 10, file);
+            LOG.warn("Writes need this server: released {} kB of {} in order to catch up", released >> 10, file);
         } catch (IOException e) {
             LOG.warn("Cannot resize {}: {}", file, e.getMessage());
         }

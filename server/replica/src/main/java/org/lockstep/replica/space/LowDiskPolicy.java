@@ -66,6 +66,9 @@ public final class LowDiskPolicy {
     private DiskLevel imposed = DiskLevel.NORMAL;
     private boolean wasLow;
     private boolean blockedWrites;
+    /** From when this server stops following until it has space and serves again. */
+    private boolean isRecovering;
+
     private boolean needsReserveFile;
     /** Whether the others have yet to learn that they may accept growth again. Only a serving server can tell them. */
     private boolean isLiftingLimit;
@@ -138,19 +141,20 @@ public final class LowDiskPolicy {
         }
         FreeSpace space = freeSpace.get();
         announce(space);
-        updateReserveFile();
+        updateReserveFile(space);
         boolean stepsOut = space.isLow() && mayStepOut();
         // A member that was needed keeps its limit until it has left, because its successor may fail to join.
         boolean isKeptIn = hasFailedToLeave(stepsOut) || isLeaving && imposed.isLow();
         impose(stepsOut && !isKeptIn || standsInWithoutLimit(space) ? DiskLevel.NORMAL : space.level(), space.isLow());
         instruct(space.isLow() ? new Input.LowDisk(stepsOut, mustStopFollowing(space)) : TAKE_PART);
         smallerState.announceSize();
-        boolean blocksWrites = instruction.stopsFollowing() && isNeeded();
+        boolean blocksWrites = instruction.stopsFollowing() && isCertainlyNeeded();
         if (blocksWrites && !blockedWrites) {
-            LOG.error("Writes need this server, but its disk is full. Start the missing voters, or free up space here");
+            LOG.error("Writes need this server, but its disk is full. If this lasts, start the missing voters, free up"
+                    + " space here, or restart this server, which then uses what is left of its file lockstep.reserve");
         }
         blockedWrites = blocksWrites;
-        if (instruction.stopsFollowing() && !blocksWrites) {
+        if (instruction.stopsFollowing() && !isNeeded()) {
             smallerState.fetchIfItFits(reachableMembers(), space);
         } else {
             smallerState.cancel();
@@ -167,11 +171,10 @@ public final class LowDiskPolicy {
         }
     }
 
-    /** A voter that had stopped following gets that space from when it is needed until it has joined. */
-    private void updateReserveFile() {
-        boolean needs = (instruction.stopsFollowing() || needsReserveFile)
-                && !status().role().isInView()
-                && isNeeded();
+    /** Another program may take the released space for good, so a mere suspicion of being needed is not enough. */
+    private void updateReserveFile(FreeSpace space) {
+        isRecovering = instruction.stopsFollowing() || isRecovering && (space.isLow() || !status().serves());
+        boolean needs = isRecovering && (status().role().isInView() || isCertainlyNeeded());
         if (needs != needsReserveFile) {
             needsReserveFile = needs;
             reserveFileListener.accept(needs);
@@ -290,6 +293,18 @@ public final class LowDiskPolicy {
         boolean viewWorks =
                 members.size() >= current.core().minView() && members.stream().noneMatch(reportsStall::test);
         return !viewWorks && status().countedVoterIds().contains(selfId());
+    }
+
+    /** Unlike {@link #isNeeded}, this is false if only this server's links are broken. */
+    private boolean isCertainlyNeeded() {
+        var voters = status().countedVoterIds();
+        long heard = current.core().standing().contacts().heard().stream()
+                .filter(voters::contains)
+                .count();
+        List<Integer> members = reachableMembers();
+        return voters.contains(selfId())
+                && heard > voters.size() / 2
+                && (members.isEmpty() || members.stream().anyMatch(reportsStall::test));
     }
 
     private List<Integer> reachableMembers() {
