@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,13 +50,17 @@ class UnreadOutputTest {
         return client;
     }
 
-    /** Changes the node so often that each of its watchers has so many bytes of events more; returns how many events. */
-    private int change(String path, int bytes) throws IOException {
+    private static JuteWriter sets(String path, int count) {
         JuteWriter multi = new JuteWriter();
-        for (int i = 0; i < SETS_PER_MULTI; i++) {
+        for (int i = 0; i < count; i++) {
             multi.writeInt(OpCode.SET_DATA).writeBoolean(false).writeInt(-1).writeString(path).writeBuffer(new byte[0]).writeInt(-1);
         }
-        multi.writeInt(-1).writeBoolean(true).writeInt(-1);
+        return multi.writeInt(-1).writeBoolean(true).writeInt(-1);
+    }
+
+    /** Changes the node so often that each of its watchers has so many bytes of events more; returns how many events. */
+    private int change(String path, int bytes) throws IOException {
+        JuteWriter multi = sets(path, SETS_PER_MULTI);
         int events = 0;
         while (events * EVENT_BYTES_MIN < bytes) {
             assertEquals(ErrorCode.OK, writer.call(OpCode.MULTI, multi));
@@ -84,6 +90,28 @@ class UnreadOutputTest {
             assertEquals(ErrorCode.OK, little.ping());
             assertEquals(ErrorCode.OK, none.ping());
             drain(much);
+        }
+    }
+
+    /** Each buffer would grow to 256 KiB within the request, but a socket takes that much at once. */
+    @Test
+    void nobodyIsDroppedForEventsThatItsSocketWasNeverOffered() throws Exception {
+        int events = 130;
+        List<RawClient> watchers = new ArrayList<>();
+        try {
+            while (watchers.size() <= FrontendRig.UNREAD_BYTES_MAX / (256 << 10)) {
+                watchers.add(watching(BUSY));
+            }
+            assertEquals(ErrorCode.OK, writer.call(OpCode.MULTI, sets(BUSY, events)));
+            for (RawClient watcher : watchers) {
+                for (int i = 0; i < events; i++) {
+                    assertEquals(NOTIFICATION, watcher.answer().xid());
+                }
+            }
+        } finally {
+            for (RawClient watcher : watchers) {
+                watcher.close();
+            }
         }
     }
 

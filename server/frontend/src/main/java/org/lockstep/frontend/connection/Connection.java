@@ -247,7 +247,7 @@ public final class Connection implements Watcher, FreshReads.Waiter {
         channel.event(type, path, zxid);
         countEvent(type, path, zxid);
         flushes.notified(this);
-        unreadOutput.check(this); // memory could run out before the delivery ends
+        unreadOutput.checkEvent(this); // memory could run out before the delivery ends
     }
 
     /** The event takes its place in the output, which is held until the providers have decided whether it may stay. */

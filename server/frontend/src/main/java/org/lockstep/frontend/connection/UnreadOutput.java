@@ -47,6 +47,20 @@ public final class UnreadOutput {
         }
     }
 
+    /**
+     * As {@link #check}, for an event, whose flush may be far off. If memory is short, a connection with more than its share is flushed
+     * now, so that no client is dropped for output that it could not have read.
+     */
+    void checkEvent(Connection connection) {
+        long halfBytes = ofAllBytesMax / 2;
+        // A full socket is left alone: if it drained, its waiting requests would run in the middle of the event.
+        if (totalBytes > halfBytes && connection.channel.outputMemoryBytes() * connections.size() > halfBytes
+                && connection.channel.isWritable()) {
+            connection.channel.flush();
+        }
+        check(connection);
+    }
+
     /** The connection is closed: nothing waits for it any more. */
     public void closed(Connection connection) {
         totalBytes -= connection.unreadBytes;
