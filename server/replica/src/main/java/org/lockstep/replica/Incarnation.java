@@ -42,6 +42,8 @@ final class Incarnation implements TransportListener, Effect.Families {
     private static final Logger LOG = LoggerFactory.getLogger(Incarnation.class);
     /** After so long others get their turn: peers above all, who would take this server for dead. */
     private static final long APPLY_NANOS_MAX = 10_000_000;
+    /** Applying goes on for this much longer if a new view or role waits behind the slots. */
+    private static final long OVERTIME_NANOS_MAX = 90_000_000;
     /** With so much stable and not applied no more is taken into the log, so that the others slow down. */
     private static final long STABLE_BYTES_MAX = 16 << 20;
 
@@ -69,6 +71,8 @@ final class Incarnation implements TransportListener, Effect.Families {
     private boolean turnDue;
     private boolean inTurn;
     private boolean resting;
+    /** Whether it rests in spite of {@link #mustNotRest}. Like a wait for the disk, that only happens before a slot. */
+    private boolean overtimeSpent;
     /** The first of {@link #later} is a slot that is half applied. */
     private boolean inSlot;
     private long stableBytes;
@@ -344,6 +348,7 @@ final class Incarnation implements TransportListener, Effect.Families {
         fetches.close();
         do {
             resting = false;
+            overtimeSpent = false;
             turn();
         } while (resting && !over);
     }
@@ -450,7 +455,8 @@ final class Incarnation implements TransportListener, Effect.Families {
     }
 
     private boolean canApply() {
-        return !over && (!resting || mustNotRest()) && !later.isEmpty() && !awaitsFetches() && applyEffects.isReadyFor(later.peek());
+        return !over && (!resting || mustNotRest() && !overtimeSpent) && !later.isEmpty() && !awaitsFetches()
+                && applyEffects.isReadyFor(later.peek());
     }
 
     private boolean awaitsFetches() {
@@ -470,6 +476,8 @@ final class Incarnation implements TransportListener, Effect.Families {
             if (!later.isEmpty() && !resting && (inSlot || wasInSlot || loop.nanoTime() > end)) {
                 resting = true;
                 loop.schedule(wakeTask, 0);
+            } else if (resting && later.peek() instanceof Effect.Deliver) {
+                overtimeSpent = loop.nanoTime() - end > OVERTIME_NANOS_MAX;
             }
         }
         if (resting || awaitsFetches()) {
@@ -483,6 +491,7 @@ final class Incarnation implements TransportListener, Effect.Families {
 
     private void wake() {
         resting = false;
+        overtimeSpent = false;
         turnGuarded();
     }
 

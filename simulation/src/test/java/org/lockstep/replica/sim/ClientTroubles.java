@@ -25,6 +25,7 @@ final class ClientTroubles {
     enum Scenario {
         WATCHERS_FREEZE(ClientTroubles::freezeWatchers),
         A_WATCHER_READS_LATE(ClientTroubles::readLate),
+        THE_VIEW_CHANGES_BEHIND_A_BACKLOG(ClientTroubles::changeViewBehindBacklog),
         NO_SERVER_HAS_ROOM_FOR_A_RESTORE(ClientTroubles::refuseRestore),
         OTHERS_LEAK_WATCHES(ClientTroubles::leakWatches),
         A_LARGE_SESSION_EXPIRES(ClientTroubles::expireLargeSession),
@@ -103,6 +104,25 @@ final class ClientTroubles {
         writer.leave();
         pass(1100 * MILLI);
         require(late.events() > writer.takeLatencies().size(), "events are left behind when a client reads again");
+    }
+
+    /** Server 1 applies half as fast as the writes come. Then it is demoted, or another server dies. */
+    private void changeViewBehindBacklog() {
+        LockHolder holder = new LockHolder(simulation, 1, LONG_MILLIS);
+        await(holder::isWorking, "the client does not connect");
+        CostlyWatcher watcher = new CostlyWatcher(world, simulation.machine(1), 20 * MILLI);
+        Bystander writer = new Bystander(simulation, 2, new Bystander.Load(10 * MILLI, 1, 10 * SECOND));
+        pass(3 * SECOND);
+        writer.leave();
+        if (world.oneIn(2)) {
+            simulation.machine(1).standStill(300 * MILLI);
+        } else {
+            simulation.machine(3).kill(false);
+        }
+        pass(8 * SECOND);
+        long busyMillis = watcher.longestBusyNanos() / MILLI;
+        require(busyMillis > 0 && busyMillis < 600, "a backlog blocks the main loop for %d ms", busyMillis);
+        await(holder::isWorking, "a living client loses its session");
     }
 
     /** Only server 3 has the memory for these watches. */

@@ -38,6 +38,10 @@ class ClientTroublesTest {
                 Scenario.A_WATCHER_READS_LATE,
                 "events are left behind",
                 edit("wire/door/ConnectionOutput", "written.isSuccess()", "false")),
+        A_NEW_VIEW_APPLIES_THE_WHOLE_BACKLOG(
+                Scenario.THE_VIEW_CHANGES_BEHIND_A_BACKLOG,
+                "blocks the main loop",
+                edit("replica/Incarnation", "mustNotRest() && !overtimeSpent", "mustNotRest()")),
         EVERY_HANDSHAKE_RENEWS(
                 Scenario.NO_SERVER_HAS_ROOM_FOR_A_RESTORE,
                 OUTLIVES,
