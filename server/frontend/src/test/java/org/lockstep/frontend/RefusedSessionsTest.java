@@ -14,6 +14,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.frontend.FrontendRig.Server;
 import org.lockstep.state.HeapShare;
 import org.lockstep.state.StateOptions;
+import org.lockstep.state.acl.Identities;
+import org.lockstep.state.sessions.Session;
+import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
@@ -116,6 +119,22 @@ class RefusedSessionsTest {
                 rig.advance(RawClient.TIMEOUT_MILLIS / 2);
             }
         }
+    }
+
+    @Test
+    void aSessionThatWasEndingInARestoredSnapshotIsNotResumed() throws Exception {
+        byte[] asRestored = SessionOwner.NOBODY
+                .writeTo(new JuteWriter().writeInt(Session.ENDING_TIMEOUT_MILLIS))
+                .toByteArray();
+        byte[] ids = Identities.NONE.encoded();
+        Server server = rig.server(2);
+        rig.run(() -> server.submit(
+                reply -> {}, OpCode.ATTACH_SESSION, sessionId, 0, 0, ids, asRestored, 0, asRestored.length));
+        FrontendRig.await(() -> rig.on(() -> server.state.wasEndingInSnapshot(sessionId)));
+        try (RawClient returning = server.resume(client).welcomed()) {
+            assertEquals(0, returning.sessionId);
+        }
+        assertFalse(server.hasSession(sessionId));
     }
 
     private void useLevel(int level) {

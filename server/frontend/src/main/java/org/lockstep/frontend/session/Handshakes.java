@@ -204,6 +204,11 @@ public final class Handshakes {
             expireAsRefused(connection, sessionId);
             return false;
         }
+        if (state.wasEndingInSnapshot(sessionId) && !state.isFollower()) {
+            connection.logClose(Refusal.SESSION_GONE, "its session was ending when the restored snapshot was taken");
+            expire(connection, sessionId);
+            return false;
+        }
         boolean knowsAllSessions = sessions.isAlone() && !order.freshReads().isFollowed();
         if (knowsAllSessions && !state.hasSession(sessionId) && !state.isFollower()) {
             // With other servers, only the order knows: even an observer can be ahead of this one.

@@ -530,6 +530,12 @@ public final class StateMachine {
         return store.sessions.get(sessionId) != null;
     }
 
+    /** See {@link Session#wasEndingInSnapshot}. Such a session may have lost ephemerals, and must not be resumed. */
+    public boolean wasEndingInSnapshot(long sessionId) {
+        Session session = store.sessions.get(sessionId);
+        return session != null && session.wasEndingInSnapshot();
+    }
+
     /** The session's timeout as last negotiated, in milliseconds; -1 when there is no such session. */
     public int sessionTimeoutMillis(long sessionId) {
         Session session = store.sessions.get(sessionId);

@@ -23,8 +23,6 @@ public final class SessionWrites {
     private static final int HEARD_BYTES = Long.BYTES + Integer.BYTES;
     private static final int SILENCE_BYTES = HEARD_BYTES + Integer.BYTES;
     private static final int POSITION_BYTES = 2 * Long.BYTES;
-    /** If the server that ends a session in steps fails, the others expire the session at once, and so finish the work. */
-    private static final int ENDING_TIMEOUT_MILLIS = 1;
     private static final SessionListener NOBODY = sessionId -> { };
 
     private final Tree tree;
@@ -130,7 +128,7 @@ public final class SessionWrites {
         }
         if (!session.isEnding()) {
             session.owner = SessionOwner.endingSince(zxid);
-            session.timeoutMillis = ENDING_TIMEOUT_MILLIS;
+            session.timeoutMillis = Session.ENDING_TIMEOUT_MILLIS;
             store.sessionChanged(session);
             listener.sessionEnding(sessionId);
         }

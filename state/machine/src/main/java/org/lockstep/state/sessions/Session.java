@@ -7,6 +7,9 @@ import org.lockstep.state.HeapShare;
 
 /** A session: its timeout, how often it moved and where it is now, and the ephemerals that go with it. */
 public final class Session {
+    /** If the server that ends a session in steps fails, the others expire the session at once, and so finish the work. */
+    public static final int ENDING_TIMEOUT_MILLIS = 1;
+
     public final long id;
     public int timeoutMillis;
     public int attach;
@@ -52,6 +55,11 @@ public final class Session {
 
     public boolean isEnding() {
         return owner.isEnding();
+    }
+
+    /** Whether it comes from a snapshot that was taken while it was ending. ZooKeeper's format keeps the timeout, but no owner. */
+    public boolean wasEndingInSnapshot() {
+        return timeoutMillis == ENDING_TIMEOUT_MILLIS && owner.equals(SessionOwner.NOBODY);
     }
 
     public boolean beganEndingBefore(Session other) {
