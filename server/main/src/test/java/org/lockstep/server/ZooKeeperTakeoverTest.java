@@ -125,6 +125,16 @@ class ZooKeeperTakeoverTest {
     }
 
     @Test
+    void logsInTheDataDirAreNotIgnoredForADataLogDir() throws Exception {
+        Path log = addLog(dataDir);
+        Path logs = Files.createDirectories(directory.resolve("data-log/version-2"));
+        StartException why = assertThrows(StartException.class, () -> start(dataDir).close());
+        assertTrue(why.getMessage().contains(log + " is newer than any transaction log in"), why.getMessage());
+        Files.move(log, logs.resolve(log.getFileName()));
+        start(dataDir).close();
+    }
+
+    @Test
     void logsThatStayInTheDataLogDirAreNoRestore() throws Exception {
         addLog(directory.resolve("data-log"));
         start(dataDir).close();

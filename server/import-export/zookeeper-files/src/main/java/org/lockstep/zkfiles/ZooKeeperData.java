@@ -38,7 +38,7 @@ public final class ZooKeeperData implements AutoCloseable {
 
     /** Whether a server of ZooKeeper has left data there. */
     public static boolean isIn(Path dataDir, Path dataLogDir) {
-        return !ZooKeeperFiles.in(dataDir, dataLogDir).isEmpty();
+        return !ZooKeeperFiles.in(dataDir, dataLogDir).isEmpty() || !ZooKeeperFiles.in(dataDir, dataDir).isEmpty();
     }
 
     /**
@@ -81,6 +81,7 @@ public final class ZooKeeperData implements AutoCloseable {
      */
     public static ZooKeeperData read(Path dataDir, Path dataLogDir, boolean trustEmpty, Path scratch, Progress progress) {
         ZooKeeperFiles files = ZooKeeperFiles.in(dataDir, dataLogDir);
+        files.requireNoLogsLeftOut(dataLogDir);
         if (files.isEmpty()) {
             throw new ZooKeeperDataException(dataDir + " contains no ZooKeeper snapshots or transaction logs in version-2; use"
                     + " the dataDir from ZooKeeper's zoo.cfg");

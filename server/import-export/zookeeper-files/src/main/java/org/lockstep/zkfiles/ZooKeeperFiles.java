@@ -80,6 +80,17 @@ public record ZooKeeperFiles(Path dataDir, List<Named> snapshots, List<Named> lo
         return snapshots.isEmpty() && logs.isEmpty();
     }
 
+    /** If ZooKeeper ran without this {@code dataLogDir}, its last writes are beside the snapshots. It refuses such a start too. */
+    void requireNoLogsLeftOut(Path dataLogDir) {
+        for (Named stray : in(dataDir, dataDir).logs()) {
+            if (logs.stream().allMatch(log -> log.zxid() < stray.zxid())) {
+                throw new ZooKeeperDataException(stray.file() + " is newer than any transaction log in " + dataLogDir
+                        + ", so its writes would be lost; nothing was changed. Move the logs to " + dataLogDir.resolve(VERSION_2)
+                        + ", or leave out dataLogDir (for an import: --log-dir)");
+            }
+        }
+    }
+
     /** The logs that may have what follows {@code zxid}, oldest first. */
     List<Named> logsBehind(long zxid) {
         int from = 0;
