@@ -4,9 +4,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.availability.Trial;
+import org.lockstep.bench.illness.Illness;
 import org.lockstep.bench.results.Table;
 import org.lockstep.bench.results.TableStyle;
 import org.lockstep.bench.small.SmallInstallation;
@@ -31,8 +33,15 @@ final class Headlines {
         }
     }
 
-    /** @param row the start of a row whose first two values are ZooKeeper's and Lockstep's */
-    record Source(String label, Choice topic, String row) {
+    /**
+     * @param row the start of a row
+     * @param zooKeeperColumn a pattern for the heading of ZooKeeper's value
+     */
+    record Source(String label, Choice topic, String row, String zooKeeperColumn) {
+        Source(String label, Choice topic, String row) {
+            this(label, topic, row, "Apache ZooKeeper|ZooKeeper, writes");
+        }
+
         /** Empty if the table lacks a value, as after a failed measurement. */
         Optional<Headline> find(Map<String, String> tables) {
             List<List<String>> rows = tables.getOrDefault(topic.word(), "")
@@ -41,11 +50,11 @@ final class Headlines {
                     .map(Table::cells)
                     .toList();
             return rows.stream()
-                    .filter(cells -> cells.get(0).startsWith(row) && hasBothSystems(rows.get(0)))
+                    .filter(cells -> cells.get(0).startsWith(row))
                     .map(cells -> new Headline(
                             label,
-                            median(cells.get(1)),
-                            median(cells.get(2)),
+                            median(cell(rows.get(0), cells, zooKeeperColumn)),
+                            median(cell(rows.get(0), cells, LOCKSTEP_COLUMN)),
                             cells.get(0).replaceFirst(".*\\((.*)\\)", "$1")))
                     .filter(headline -> isPositive(headline.zooKeeper()) && isPositive(headline.lockstep()))
                     .findFirst();
@@ -53,6 +62,7 @@ final class Headlines {
     }
 
     private static final double NOISE = 0.1;
+    private static final String LOCKSTEP_COLUMN = "Lockstep(, writes|: p99)?|`durable`";
     private static final String LIGHT_LOAD = "200 requests a second: p50 of ";
 
     static final List<Source> TYPICAL = List.of(
@@ -65,7 +75,9 @@ final class Headlines {
             new Source("Throughput, creates", ReportTopic.THREE_SERVERS, "create, durable ("),
             new Source("Reboot of a single server with a million znodes", ColumnTopic.CLOUD, "restart after kill -9"),
             gap("Write pause, leader killed", ReportTopic.FAULTS, Trial.LEADER_KILL),
-            gap("Write pause, follower killed", ReportTopic.FAULTS, Trial.MEMBER_KILL));
+            gap("Write pause, follower killed", ReportTopic.FAULTS, Trial.MEMBER_KILL),
+            packetLoss("leader"),
+            packetLoss("follower"));
 
     /** The worst of these is the last row. */
     static final List<Source> LOSSES = List.of(
@@ -106,11 +118,21 @@ final class Headlines {
         return new Source(label, topic, "`" + trial.word() + "`: " + trial.description());
     }
 
-    /** {@code --sides} can give a table other columns. */
-    private static boolean hasBothSystems(List<String> header) {
-        return header.size() > 2
-                && header.get(1).matches("Apache ZooKeeper|ZooKeeper, writes")
-                && header.get(2).matches("Lockstep(, writes)?|`durable`");
+    private static Source packetLoss(String role) {
+        return new Source(
+                "p99 of writes, " + role + " loses 2 % of its packets",
+                ReportTopic.ILLNESSES,
+                Illness.PACKET_LOSS.title(),
+                "ZooKeeper, sick " + role + ": p99");
+    }
+
+    /** Empty if no heading matches, because {@code --sides} has given the table other columns. */
+    private static String cell(List<String> header, List<String> cells, String heading) {
+        return IntStream.range(0, Math.min(header.size(), cells.size()))
+                .filter(column -> header.get(column).matches(heading))
+                .mapToObj(cells::get)
+                .findFirst()
+                .orElse("");
     }
 
     /** A cell without its range. */

@@ -53,7 +53,9 @@ public record Report(
                     ReportTopic.REGIONS,
                     ReportTopic.FSYNC_POLICIES,
                     ReportTopic.SIZES,
-                    ColumnTopic.FLEETS)
+                    ReportTopic.FAR_STANDBY,
+                    ColumnTopic.FLEETS,
+                    ReportTopic.ILLNESSES)
             .map(Choice::word)
             .toList();
 
