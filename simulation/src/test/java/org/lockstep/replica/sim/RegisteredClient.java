@@ -53,6 +53,11 @@ final class RegisteredClient {
         return world.now() - updatedAt < SECOND;
     }
 
+    /** Whether its last write was answered so long ago that every disk has it. */
+    boolean isIdle() {
+        return line != null && line.heardAt > line.sentAt && world.now() - line.heardAt > 10 * MILLI;
+    }
+
     void die() {
         hangUp();
         dead = true;

@@ -101,6 +101,7 @@ final class RestoredStats {
 
     /** Orders a request of the super user in the tool's session, again and again until that session is valid for it. */
     private Result order(int opcode, byte[] body) {
+        simulation.awaitWhole();
         Result[] result = new Result[1];
         for (long end = world.now() + PATIENCE_NANOS; result[0] == null; ) {
             require(world.now() < end, "request %d is not answered%n%s", opcode, simulation);

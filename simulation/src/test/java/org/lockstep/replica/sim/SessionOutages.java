@@ -76,7 +76,7 @@ final class SessionOutages {
         pass(4 * SECOND + world.some(SECOND));
         require(clients.stream().allMatch(RegisteredClient::isRegistered), "the clients do not register");
         switch (scenario) {
-            case DISKS_HANG -> hangDisks(29 * TIMEOUT_NANOS / 20);
+            case DISKS_HANG -> hangDisksBetweenWrites();
             case DISKS_HANG_AND_NOBODY_IS_READY -> hangDisks(3 * TIMEOUT_NANOS);
             case DISK_BLOCKS_THE_MAIN_LOOP -> blockMainLoop();
             case DISKS_HANG_IN_A_VIEW_CHANGE -> hangDisksInAViewChange();
@@ -98,6 +98,12 @@ final class SessionOutages {
         machines.forEach(machine -> machine.disk().stick(true));
         pass(nanos);
         machines.forEach(machine -> machine.disk().stick(false));
+    }
+
+    /** A disk that hangs one write before the others gets its server suspected, which is the next scenario. */
+    private void hangDisksBetweenWrites() {
+        require(world.runTo(() -> clients.stream().allMatch(RegisteredClient::isIdle), SECOND), "writes never pause");
+        hangDisks(29 * TIMEOUT_NANOS / 20);
     }
 
     private void hangDisksInAViewChange() {
