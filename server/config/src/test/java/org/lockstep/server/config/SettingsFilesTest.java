@@ -100,6 +100,10 @@ class SettingsFilesTest {
         A server also closes the connections with the most watches if ephemerals
         that other servers have admitted need their memory.
 
+        No client loses its watches to make room for another's, so leaked watches stay until their client disconnects. The reserve keeps locks and latches working meanwhile.
+        With a 1000 MB heap it has about 23 MB, and a connection may take a 64th of what is left: 360 kB at first, and 90 kB once restored and replaced watches have taken their part.
+        A connection that needs less is refused only if many equally small ones, or ephemerals, have used up the rest.
+
         ## Built-in limits
 
         See also those on [replies](compatibility.md#capacity), [replays](compatibility.md#persistent-watches-after-a-reconnect),
