@@ -119,7 +119,7 @@ public final class Frontend implements ViewListener {
 
         InputBudget inputBudget = new InputBudget(loop, InputBudget.bytesMaxOfThisJvm());
         queueBudget = new QueueBudget(queuedBytesMax);
-        UnreadOutput unreadOutput = new UnreadOutput(open, unreadBytesMax);
+        UnreadOutput unreadOutput = new UnreadOutput(open, unreadBytesMax, order::outputLeaves);
         LargeReplyQueue largeReplyQueue = new LargeReplyQueue(loop, unreadOutput);
         MemoryGauges gauges = new MemoryGauges(metrics)
                 .add("input.bytes", inputBudget::usedBytes)

@@ -22,13 +22,15 @@ public final class UnreadOutput {
 
     private final Collection<Connection> connections;
     private final long ofAllBytesMax;
+    private final Runnable beforeEarlyFlush;
     /** As each connection was when last looked at: clients may have read since. */
     private long totalBytes;
 
     /** @param connections all that are open; not changed here */
-    public UnreadOutput(Collection<Connection> connections, long ofAllBytesMax) {
+    public UnreadOutput(Collection<Connection> connections, long ofAllBytesMax, Runnable beforeEarlyFlush) {
         this.connections = connections;
         this.ofAllBytesMax = ofAllBytesMax;
+        this.beforeEarlyFlush = beforeEarlyFlush;
     }
 
     /** The bound over all clients that suits this JVM, in bytes. */
@@ -56,6 +58,7 @@ public final class UnreadOutput {
         // A full socket is left alone: if it drained, its waiting requests would run in the middle of the event.
         if (totalBytes > halfBytes && connection.channel.outputMemoryBytes() * connections.size() > halfBytes
                 && connection.channel.isWritable()) {
+            beforeEarlyFlush.run();
             connection.channel.flush();
         }
         check(connection);

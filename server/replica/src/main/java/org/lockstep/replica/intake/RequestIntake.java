@@ -163,6 +163,11 @@ public final class RequestIntake implements RequestOrder {
     }
 
     @Override
+    public void outputLeaves() {
+        applier.outputLeaves();
+    }
+
+    @Override
     public FreshReads freshReads() {
         return freshReads;
     }

@@ -54,6 +54,9 @@ public interface RequestOrder {
         task.run();
     }
 
+    /** Events of the request that is being applied are about to be sent, so it can no longer be skipped after a crash. */
+    default void outputLeaves() {}
+
     /** What a read waits for so that it sees what the clients of other servers were told. */
     FreshReads freshReads();
 

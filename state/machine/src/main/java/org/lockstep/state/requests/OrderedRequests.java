@@ -105,7 +105,8 @@ public final class OrderedRequests {
         } else if (err == PluggedSchemes.UNDECIDED) {
             reply.questions = List.of();
         }
-        firing = err == ErrorCode.OK && !tree.events.fire(lastZxid, turn);
+        firing = err == ErrorCode.OK; // a watcher may ask while it is notified
+        firing = firing && !tree.events.fire(lastZxid, turn);
         halfApplied = firing || err == Turn.UNFINISHED;
         if (!halfApplied) {
             finish(err, command, reply);
