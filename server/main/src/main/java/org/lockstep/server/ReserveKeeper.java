@@ -22,6 +22,8 @@ final class ReserveKeeper implements AutoCloseable {
     private static final long AMPLE_BYTES = 2L << 30;
 
     private static final long AMPLE_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** The servers of a new ensemble all write their files at once, so a burst would stall every disk. */
+    private static final int AMPLE_STEP_PAUSE_MILLIS = 1000;
 
     private final List<Path> directories;
     private final LongSupplier diskReserveBytes;
@@ -64,7 +66,8 @@ final class ReserveKeeper implements AutoCloseable {
                     directories.forEach(each -> new ReserveFile(each).releaseForCatchUp(diskReserveBytes.getAsLong()));
                 }
                 if (!isReleased && ReserveFile.adjustAll(files.values(), diskReserveBytes.getAsLong(), keptBytes)) {
-                    Thread.sleep(STEP_PAUSE_MILLIS);
+                    boolean canWait = directories.stream().allMatch(each -> FreeBytes.at(each) >= AMPLE_BYTES);
+                    Thread.sleep(canWait ? AMPLE_STEP_PAUSE_MILLIS : STEP_PAUSE_MILLIS);
                 } else if (wakeUps.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
                     wakeUps.drainPermits();
                 }
