@@ -15,7 +15,7 @@ import org.lockstep.ensemble.core.time.StallTimer;
 
 /**
  * One attempt to elect the successor of a view: gather promises, choose ({@link ViewChoice}), bring joiners to hold the base,
- * have the value accepted. Several may be under way at once; {@link Proposer} keeps them safe, back-off by rank keeps them few.
+ * have the value accepted. Several can run at once. {@link Proposer} makes that safe, and back-off by rank makes it rare.
  */
 final class Coordinator {
     private static final int ROUND_TIMEOUTS = 4;
