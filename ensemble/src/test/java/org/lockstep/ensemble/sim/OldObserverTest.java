@@ -39,10 +39,10 @@ class OldObserverTest {
         planted.assertFinds("is applied after", SEARCH_SEEDS, OldObserverTest::run);
     }
 
-    private static void run(long seed) {
+    static void run(long seed) {
         SimConfig config = SimConfig.sound(seed, 3, 1, FsyncPolicy.DURABLE).withStandby();
-        Simulation simulation = new Simulation(config, null);
-        simulation.settings().follow(LevelPlan.upgradeFrom(1 + (int) seed % 2));
+        Simulation simulation = new Simulation(config);
+        simulation.settings().follow(LevelPlan.upgradeFrom(1 + (int) (seed % 2)));
         Rollout rollout = simulation.settings().rollout();
         IntStream.range(1, LAST_VOTER).forEach(rollout::switchRelease);
         simulation.begin();

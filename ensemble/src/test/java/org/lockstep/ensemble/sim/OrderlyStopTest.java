@@ -56,7 +56,7 @@ class OrderlyStopTest {
                         seed -> run(scenario, seed, bug));
     }
 
-    private static void run(Scenario scenario, long seed, PlantedBug bug) {
+    static void run(Scenario scenario, long seed, PlantedBug bug) {
         FsyncPolicy policy = FsyncPolicy.values()[(int) (seed % FsyncPolicy.values().length)];
         int voters = scenario == Scenario.ANY_MAJORITY_RETURNS && seed % 4 == 0 ? 5 : 3;
         Outage outage = new Outage(seed, voters, policy, bug);

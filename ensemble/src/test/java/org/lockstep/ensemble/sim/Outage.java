@@ -30,7 +30,7 @@ final class Outage {
 
     Outage(SimConfig config, Consumer<SimSettings> setUp) {
         this.config = config;
-        simulation = new Simulation(config, Boolean.getBoolean("sim.trace") ? System.out : null);
+        simulation = new Simulation(config);
         setUp.accept(simulation.settings());
         simulation.begin();
         runFor(SECOND);

@@ -37,7 +37,7 @@ class OutdatedDiskSimulationTest {
         PlantedCore.with(bug).assertFinds(PlantedBugTest.DELIVERED_SLOTS_LOST, SEARCH_SEEDS, seed -> run(seed, bug));
     }
 
-    private static void run(long seed, PlantedBug bug) {
+    static void run(long seed, PlantedBug bug) {
         SplittableRandom random = new SplittableRandom(seed);
         FsyncPolicy policy = FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)];
         Outage outage = new Outage(seed, 3, policy, bug);

@@ -132,9 +132,21 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         return new SimConfig(seed, members, observers, policy, bug, chosen, often, machines, endNanos);
     }
 
+    /** The same with a random subset of all faults that can be combined. The seed also decides whether it is small or large. */
+    SimConfig swarm() {
+        SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 3);
+        List<Fault> candidates = new ArrayList<>(EnumSet.complementOf(EnumSet.of(Fault.LYING_DISK, Fault.RESTORED_DISKS)));
+        candidates.removeAll(VOTER_CHANGES);
+        Set<Fault> faults = EnumSet.noneOf(Fault.class);
+        for (int draws = 2 << random.nextInt(4); draws > 0; draws--) {
+            faults.add(candidates.get(random.nextInt(candidates.size())));
+        }
+        return with(false, faults, trouble.crashPerStep(), trouble.unequalDisks());
+    }
+
     /** Whether members move to standby when they lag. */
     boolean hasStandby() {
-        return trouble.faults().containsAll(SICKNESS);
+        return !Collections.disjoint(trouble.faults(), SICKNESS);
     }
 
     /** Most random runs have a fixed lag timeout, which applies from the start and causes more demotions. */

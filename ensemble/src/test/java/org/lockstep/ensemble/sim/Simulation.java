@@ -24,6 +24,9 @@ final class Simulation {
     /** The longest that a voter stays on standby after a relapse. */
     private static final long RELAPSE_NANOS = 512 * SimConfig.FAILURE_TIMEOUT_NANOS;
 
+    /** Where this thread's runs print each step, or null. */
+    static final ThreadLocal<PrintStream> DEFAULT_TRACE = ThreadLocal.withInitial(() -> Boolean.getBoolean("sim.trace") ? System.out : null);
+
     private final SimConfig config;
     private final SplittableRandom random;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
@@ -51,10 +54,17 @@ final class Simulation {
     /** What a run came to. */
     record Result(long hash, long acknowledged, long views, long restarts, long cuts, long slots, long events) {}
 
+    Simulation(SimConfig config) {
+        this(config, DEFAULT_TRACE.get());
+    }
+
     /** {@code trace}: where to print each step, or null. */
     Simulation(SimConfig config, PrintStream trace) {
         this.config = config;
         this.trace = trace;
+        if (trace != null) {
+            trace.println(config + ", " + config.levels());
+        }
         random = new SplittableRandom(config.seed());
         nodes = new SimNode[config.servers() + 1];
         checker = new Checker(config, freshness);

@@ -89,6 +89,19 @@ public final class SimulatorMain {
         });
     }
 
+    /** Runs one seed of a search, which also selects the family, and throws if it fails. {@code trace} may be null. */
+    public static void runSearchSeed(long seed, PrintStream trace) {
+        Family family = Family.of(seed);
+        Simulation.DEFAULT_TRACE.set(trace);
+        try {
+            family.run(seed);
+        } catch (RuntimeException | AssertionError e) {
+            throw new IllegalStateException(family + ": " + e.getMessage(), e);
+        } finally {
+            Simulation.DEFAULT_TRACE.remove();
+        }
+    }
+
     private void run() {
         long begun = System.nanoTime();
         double nextProgressHours = PROGRESS_HOURS;

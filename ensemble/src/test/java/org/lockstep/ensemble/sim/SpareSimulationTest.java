@@ -42,7 +42,7 @@ class SpareSimulationTest {
                         seed -> run(seed, PlantedBug.LAGGING_SPARE_COUNTED));
     }
 
-    private static void run(long seed, PlantedBug bug) {
+    static void run(long seed, PlantedBug bug) {
         SplittableRandom random = new SplittableRandom(seed);
         Outage outage = new Outage(SimConfig.sound(seed, 3, 0, FsyncPolicy.DURABLE)
                 .withStandby()

@@ -129,7 +129,7 @@ class StandbyRecoveryTest {
     }
 
     /** One member loses power. The other freezes for good, or loses power too. */
-    private static void run(long seed, PlantedBug bug) {
+    static void run(long seed, PlantedBug bug) {
         SplittableRandom random = new SplittableRandom(seed);
         FsyncPolicy policy = random.nextBoolean() ? FsyncPolicy.NO_SYNC : FsyncPolicy.WRITE_BARRIER;
         Outage outage = new Outage(seed, 3, policy, bug);
