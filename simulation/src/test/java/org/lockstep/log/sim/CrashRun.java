@@ -72,8 +72,9 @@ public final class CrashRun implements ToLongBiFunction<Long, LevelPlan> {
         for (int i = 0; i <= lastProcess; i++) {
             boolean last = i == lastProcess;
             boolean mustRecover = last || i == firstRestoring; // checks the last orderly stop
-            long earlyCrash = !mustRecover && random.nextInt(4) == 0 ? 1 + random.nextInt(40) : Long.MAX_VALUE;
-            scheduler.reset(earlyCrash, !mustRecover && random.nextBoolean());
+            boolean crashesEarly = !mustRecover && workload.has(StorageFault.CRASH_DURING_RECOVERY) && random.nextInt(3) == 0;
+            boolean aims = !mustRecover && workload.has(StorageFault.AIMED_CRASH) && random.nextInt(3) > 0;
+            scheduler.reset(crashesEarly ? 1 + random.nextInt(40) : Long.MAX_VALUE, aims);
             disk.setFreeBytes(mustRecover ? Long.MAX_VALUE : workload.freeBytes());
             try (StorageProcess process = new StorageProcess(random, workload, disk, scheduler, history)) {
                 try {
@@ -93,7 +94,7 @@ public final class CrashRun implements ToLongBiFunction<Long, LevelPlan> {
             }
             disk.closeFiles();
             requireExcused(scheduler.failure(), disk);
-            if (random.nextBoolean()) {
+            if (workload.has(StorageFault.POWER_LOSS) && (!workload.has(StorageFault.KILL) || random.nextBoolean())) {
                 disk.losePower();
                 history.log.losePower();
                 boots++;

@@ -6,6 +6,7 @@ import static org.lockstep.ensemble.core.SharedSettings.LEVEL_TABLES;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.Lineage;
@@ -20,7 +21,7 @@ import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.store.lsm.TableLimits;
 
-/** Draws the file sizes, views, batches and free space of one seed. */
+/** Draws the faults, file sizes, views, batches and free space of one seed. */
 final class Workload {
     private static final int MAX_BATCH_SLOTS = 50;
     private static final int PAGE_BYTES = 4096;
@@ -32,6 +33,7 @@ final class Workload {
 
     private final Random random;
     private final LevelPlan plan;
+    private final Set<StorageFault> faults;
     private final StorageOptions options;
     private final TableLimits tableLimits;
     private final int maxSlotsPerCheckpoint;
@@ -45,6 +47,7 @@ final class Workload {
     Workload(Random random, LevelPlan plan) {
         this.random = random;
         this.plan = plan;
+        faults = StorageFault.draw(random);
         int tailBytes = 16 << 10 << random.nextInt(3);
         int segmentBytes = 64 << 10 << random.nextInt(3);
         options = new StorageOptions(256 << 20, tailBytes, 256 << 20, random.nextInt(2) << 16, segmentBytes);
@@ -79,6 +82,10 @@ final class Workload {
 
     private FsyncPolicy anyPolicy() {
         return random.nextBoolean() ? FsyncPolicy.DURABLE : FsyncPolicy.values()[random.nextInt(3)];
+    }
+
+    boolean has(StorageFault fault) {
+        return faults.contains(fault);
     }
 
     StorageOptions options() {
@@ -125,7 +132,10 @@ final class Workload {
 
     /** Plenty, too little for deltas, too little for segments and merges, or nearly nothing. */
     long freeBytes() {
-        return switch (random.nextInt(12)) {
+        if (!has(StorageFault.LOW_DISK)) {
+            return Long.MAX_VALUE;
+        }
+        return switch (random.nextInt(9)) {
             case 0 -> 32L * options.segmentBytes();
             case 1 -> 66L * options.segmentBytes();
             case 2 -> random.nextInt(4 * options.segmentBytes());

@@ -4,6 +4,7 @@ import static org.lockstep.replica.sim.SimulationFailure.require;
 import static org.lockstep.replica.sim.World.MILLI;
 import static org.lockstep.replica.sim.World.SECOND;
 
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,9 +34,8 @@ final class RestoredDisks {
     }
 
     /** Odd numbers run on the real log. */
-    static void run(long number) {
-        Simulation simulation =
-                new Simulation(config(number), Boolean.getBoolean("sim.trace") ? System.out : null, number % 2 == 1);
+    static void run(long number, PrintStream trace) {
+        Simulation simulation = new Simulation(config(number), trace, number % 2 == 1);
         RestoredDisks scenario = new RestoredDisks(simulation);
         scenario.machines.forEach(machine -> machine.disk().calm());
         simulation.runScript(scenario::script);

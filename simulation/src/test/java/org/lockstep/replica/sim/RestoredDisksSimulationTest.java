@@ -14,6 +14,6 @@ class RestoredDisksSimulationTest {
     @ParameterizedTest
     @MethodSource("numbers")
     void anyCopiesGiveOneServingEnsemble(long number) {
-        RestoredDisks.run(number);
+        RestoredDisks.run(number, null);
     }
 }
