@@ -181,8 +181,8 @@ class ScriptHabitsTest {
         assertFalse(run.out().contains("jmxremote"), run.toString());
     }
 
-    /** Needs root. */
     @Test
+    @Tag("root")
     void processOneExitsWhenItRunsOutOfMemory() throws Exception {
         standalone("zoo.cfg");
         Run run = shell("""

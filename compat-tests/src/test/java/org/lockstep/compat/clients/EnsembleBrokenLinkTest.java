@@ -35,6 +35,7 @@ import org.lockstep.compat.servers.ServerOptions;
  * {@code -Dcompat.server=apache} measures Apache ZooKeeper, of which nothing is required.
  */
 @Tag("slow")
+@Tag("root")
 class EnsembleBrokenLinkTest {
     private static final Kind KIND = Kind.fromSystemProperty();
     private static final int SECONDS = Integer.getInteger("link.seconds", 6);

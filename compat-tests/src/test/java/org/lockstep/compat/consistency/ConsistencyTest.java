@@ -36,6 +36,7 @@ import org.lockstep.compat.servers.ServerProcess;
  * without partitions.
  */
 @Tag("slow")
+@Tag("root")
 class ConsistencyTest {
     private static final int SECONDS = Integer.getInteger("consistency.seconds", 60);
     private static final long SEED = Long.getLong("consistency.seed", 1);

@@ -79,6 +79,7 @@ class DeniedFacilitiesTest {
     }
 
     @Test
+    @Tag("root")
     void servesWithoutProcAndSys() throws Exception {
         mountPrivately("mount -t tmpfs none /proc; mount -t tmpfs none /sys");
         // The launcher would find its libraries through /proc.
@@ -88,6 +89,7 @@ class DeniedFacilitiesTest {
 
     /** As under systemd's ProcSubset=pid and ProtectProc=invisible, which also hide the table of mounts. */
     @Test
+    @Tag("root")
     void measuresTheFreeSpaceWhenProcShowsOnlyProcesses() throws Exception {
         mountPrivately("mount -t proc -o subset=pid,hidepid=invisible proc /proc");
         options.set("diskReserveBytes", "1000000g");
@@ -100,6 +102,7 @@ class DeniedFacilitiesTest {
 
     /** Container runtimes mask a file by mounting /dev/null on it. It then reads the same after a reboot. */
     @Test
+    @Tag("root")
     void anEmptyBootIdNeverMatchesThatOfAnEarlierStart() throws Exception {
         mountPrivately("mount --bind /dev/null " + BOOT_ID);
         options.set("fsyncPolicy", "no-sync");

@@ -37,6 +37,7 @@ import org.lockstep.fsync.FsyncPolicy;
 
 /** A disk that runs full, for real: the data directory lies on a small file system. Needs root, as mounting does. */
 @Tag("slow")
+@Tag("root")
 class DiskFullTest {
     private static final int CLIENTS = 4;
     private static final int NO_END = 1_000_000;

@@ -31,6 +31,7 @@ import org.lockstep.compat.servers.ServerProcess;
  * disks of 700 MB and 2 GB, 11 GB in all, and requires creates to resume within 15 s of the deletes.
  */
 @Tag("slow")
+@Tag("root")
 @Tag("release")
 class LowDiskLoadTest {
     private static final long RUN_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong("lowDisk.seconds", 10));

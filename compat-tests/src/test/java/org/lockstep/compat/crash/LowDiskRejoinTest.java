@@ -18,6 +18,7 @@ import org.lockstep.compat.servers.ServerProcess;
 
 /** Three disks of 480 MB hold a state of 200 MB, so none has space for a second copy. Needs root. */
 @Tag("slow")
+@Tag("root")
 @Tag("release")
 class LowDiskRejoinTest {
     private static final int ZNODES = 2100;

@@ -35,6 +35,7 @@ import org.lockstep.compat.servers.ServerProcess;
 
 /** A server with a large tree survives on an ext4 file system that is nearly or completely full. Needs root. */
 @Tag("slow")
+@Tag("root")
 class LowDiskTest {
     private static final int DISK_MEGABYTES = Integer.getInteger("lowDisk.megabytes", 240);
     private static final int OCCUPIED_MEGABYTES = 200;

@@ -44,6 +44,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** The third of three servers has a small disk, and clients of the others must not notice when it fills. Needs root. */
 @Tag("slow")
+@Tag("root")
 class OneLowDiskTest {
     private static final int DISK_MEGABYTES = 300;
     private static final int VALUES_PER_MEGABYTE = 10;

@@ -30,6 +30,7 @@ import org.lockstep.files.ReserveFile;
 
 /** Runs a server on XFS, btrfs, FUSE and arm64. Needs root, and what {@code .ci/install-other-platforms} installs. */
 @Tag("slow")
+@Tag("root")
 @Tag("release")
 class OtherPlatformsTest {
     private static final Path ARM64_ROOT = Path.of("../target/tools/arm64").toAbsolutePath();

@@ -23,6 +23,7 @@ import org.lockstep.files.ReserveFile;
 
 /** The default settings on real volumes of 100 MiB. Needs root. */
 @Tag("slow")
+@Tag("root")
 class SmallVolumeTest {
     private static final int ZNODES = 20_000;
     private static final int BATCH = 500;

@@ -338,6 +338,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("root")
     void aFullDiskEndsTheBackupAndLeavesItUsable() throws Exception {
         Path small = Files.createDirectory(directory.resolve("small"));
         Command.run("mount", "-t", "tmpfs", "-o", "size=256k", "lockstep-test", small.toString());

@@ -19,6 +19,7 @@ import org.lockstep.server.ExitCode;
 
 /** Production's disks are cloned to hosts that can reach it. */
 @Tag("slow")
+@Tag("root")
 class ClonedHostsTest {
     @TempDir
     Path directory;

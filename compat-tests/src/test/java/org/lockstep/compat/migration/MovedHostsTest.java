@@ -12,6 +12,7 @@ import org.lockstep.compat.migration.LabHosts.Host;
 
 /** A server that is not at its listed address is no copy if its file names the real peers. */
 @Tag("slow")
+@Tag("root")
 @Tag("release")
 class MovedHostsTest {
     @TempDir

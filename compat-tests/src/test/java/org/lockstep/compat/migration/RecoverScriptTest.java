@@ -193,6 +193,7 @@ class RecoverScriptTest {
     }
 
     @Test
+    @Tag("root")
     void aFullDiskLeavesTheOldDataInPlace() throws Exception {
         Path small = Files.createDirectory(temp.resolve("small"));
         Command.run("mount", "-t", "tmpfs", "-o", "size=200m", "tmpfs", small.toString());

@@ -39,6 +39,7 @@ class EnsembleProcessesTest {
 
     @Tag("slow")
     @Test
+    @Tag("root")
     void aServerThatIsCutOffOrFrozenLeavesTheView() throws Exception {
         assertEquals(Optional.empty(), NetworkLab.unavailableReason());
         try (EnsembleProcesses ensemble = new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.SEPARATE_HOSTS, directory,

@@ -32,6 +32,7 @@ import org.lockstep.compat.consistency.ConsistencyRun;
  * through all rounds. Resources are measured between rounds, when the servers always have the same to do.
  */
 @Tag("slow")
+@Tag("root")
 @Tag("release")
 class SoakTest {
     private static final Duration DURATION = Duration.ofMinutes(Integer.getInteger("soak.minutes", 60));

@@ -156,6 +156,7 @@ class DataDirectoryTest {
 
     @Test
     @Tag("slow")
+    @Tag("root")
     void namesAFileSystemThatIsReadOnly() throws Exception {
         Path mounted = Files.createDirectory(temp.resolve("mounted"));
         FullDiskTest.run("mount", "-t", "tmpfs", "-o", "size=1m,ro", "tmpfs", mounted.toString());

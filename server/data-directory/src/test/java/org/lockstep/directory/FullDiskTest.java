@@ -36,6 +36,7 @@ import org.lockstep.store.legacy.LmdbState;
 
 /** A file system of 6 MiB that fills up. Needs the right to mount one. */
 @Tag("slow")
+@Tag("root")
 class FullDiskTest {
     @TempDir
     Path temp;

@@ -12,6 +12,7 @@ import org.lockstep.bench.results.Table;
 
 /** The topics in network namespaces, which need root. Only results that hold on a busy machine are checked. */
 @Tag("slow")
+@Tag("root")
 class BystanderTopicsTest {
     @TempDir
     Path directory;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/testing.md: installs lockstep-testing, and uses it in src/test/consumer, outside the reactor. */
 @Tag("slow")
+@Tag("root")
 @Tag("release")
 class ConsumerBuildTest {
     /** The profiles of the consumer's POM, and how many tests each one runs. */

@@ -34,6 +34,7 @@ class DocumentedCommandsTest {
     Path directory;
 
     @Test
+    @Tag("root")
     void theReadmeWorksInAFreshClone() throws Exception {
         Path clone = directory.resolve("clone");
         Commands.succeed(List.of("git", "clone", "-q", "--depth=1", "file://" + Build.ROOT, clone.toString()));
@@ -45,6 +46,7 @@ class DocumentedCommandsTest {
     /** The page unpacks the tarball in the home directory, which run-commands.sh gives a non-ASCII name. */
     @Tag("release")
     @Test
+    @Tag("root")
     void theInstallPageWorks() throws Exception {
         String output = run("docs/install.md", CANNOT_RUN.keySet(), Build.ROOT);
         assertServedZkCli(output);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ImageTest {
     @Test
+    @Tag("platform")
     void theImageHonoursTheOfficialOnesVariables() throws Exception {
         String output = Commands.withImage("container.sh");
         for (String line : List.of(
@@ -31,6 +32,7 @@ class ImageTest {
     }
 
     @Test
+    @Tag("root")
     void theContainersScriptsWorkWithGnuAndBusyBoxTools() throws Exception {
         String output = Commands.onScratchMachine(
                 "container-scripts.sh",
@@ -42,6 +44,7 @@ class ImageTest {
 
     @Tag("release")
     @Test
+    @Tag("platform")
     void theServerRunsOnHardenedHostsOrNamesTheRemedy() throws Exception {
         String output = Commands.withImage("hardened.sh");
         String nowhere =

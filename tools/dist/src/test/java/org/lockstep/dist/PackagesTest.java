@@ -21,6 +21,7 @@ class PackagesTest {
 
     @Test
     @Tag("slow")
+    @Tag("platform")
     void theDebianPackageServesAndLeavesNothing(@TempDir Path directory) throws Exception {
         String said = Commands.underSystemd("debian.sh", Build.DEB, Build.DIST.resolve("target/test-classes"),
                 Files.copy(packageOfLastRelease(), directory.resolve("last-release.deb")));
@@ -31,6 +32,7 @@ class PackagesTest {
     @Tag("release")
     @Test
     @Tag("slow")
+    @Tag("platform")
     void theManualsRecipeReplacesDebiansZooKeeper(@TempDir Path directory) throws Exception {
         List<String> recipe = ManualPage.read("docs/migration.md").commands().stream()
                 .filter(line -> line.section().equals("## Replace Debian's package")).map(ManualPage.Line::text).toList();

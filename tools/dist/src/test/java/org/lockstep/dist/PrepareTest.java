@@ -59,9 +59,9 @@ class PrepareTest {
         assertEquals(List.of(), find("lockstep\\..*|lib/\\.prepare.*"));
     }
 
-    /** Needs root. */
     @Test
     @Tag("release")
+    @Tag("platform")
     void theSystemdServiceRunsFromTheAotCache() throws Exception {
         String findJdk = Commands.changeDirectory(Build.ROOT) + " && . .ci/common.sh && jdk_home 25";
         Path jdk = Path.of(Commands.succeed(List.of("bash", "-c", findJdk)).strip());
