@@ -216,10 +216,17 @@
               <goals><goal>run</goal></goals>
               <configuration>
                 <exportAntProperties>true</exportAntProperties>
-                <target>
-                  <exec executable="sh" outputproperty="lockstep.commit" failonerror="true">
-                    <arg file="${maven.multiModuleProjectDirectory}/.mvn/commit.sh" />
+                <!-- The rules of .mvn/commit.sh, without a shell. An Ant property keeps the first value that it gets. -->
+                <target xmlns:if="ant:if">
+                  <loadfile property="lockstep.commit" srcFile="${maven.multiModuleProjectDirectory}/.mvn/archived-commit" quiet="true">
+                    <filterchain><containsregex pattern="^([0-9a-f]{8}).*" replace="\1" /><striplinebreaks /></filterchain>
+                  </loadfile>
+                  <available property="git.isClone" file="${maven.multiModuleProjectDirectory}/.git" />
+                  <exec if:set="git.isClone" executable="git" dir="${maven.multiModuleProjectDirectory}" failifexecutionfails="false"
+                        outputproperty="git.output" errorproperty="git.error" resultproperty="git.exitCode">
+                    <arg line="--git-dir=.git describe --always --dirty --abbrev=8 --exclude=*" />
                   </exec>
+                  <condition property="lockstep.commit" value="${git.output}" else="unknown"><equals arg1="${git.exitCode}" arg2="0" /></condition>
                   <echo file="${project.build.outputDirectory}/org/lockstep/commit.properties" message="lockstep.commit=${lockstep.commit}" />
                 </target>
               </configuration>

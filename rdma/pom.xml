@@ -36,7 +36,10 @@
   <profiles>
     <profile>
       <id>rdma-bridge</id>
-      <activation><os><family>unix</family></os></activation>
+      <activation>
+        <os><family>unix</family></os>
+        <file><exists>/bin/sh</exists></file>
+      </activation>
       <build>
         <plugins>
           <plugin>
