@@ -17,6 +17,7 @@ import org.lockstep.bench.report.ReportTopic;
 import org.lockstep.bench.servers.Column;
 import org.lockstep.bench.servers.ColumnOptions;
 import org.lockstep.bench.servers.Phase;
+import org.lockstep.bench.small.Pod;
 import org.lockstep.bench.support.Choice;
 import org.lockstep.bench.support.UsageException;
 import picocli.CommandLine.Option;
@@ -37,7 +38,7 @@ final class ColumnArguments {
     @Option(
             names = "--rows",
             paramLabel = "NAME[,...]",
-            description = "Measure only these rows of illnesses or fleets.")
+            description = "Measure only these rows of illnesses, fleets or pods.")
     private @Nullable String rows;
 
     @Option(
@@ -86,6 +87,9 @@ final class ColumnArguments {
             if (phase == Phase.WRITER) {
                 lines.add("The small topics time --rounds starts through zkServer.sh, and then have these phases:");
             }
+            if (phase == Phase.POD_RUN_IN) {
+                lines.add("The topic pods has these phases:");
+            }
             if (phase == Phase.CALM) {
                 lines.add("The topics illnesses and fleets have these phases:");
             }
@@ -96,6 +100,8 @@ final class ColumnArguments {
         lines.addAll(Choice.help(List.of(Illness.values()), Illness::description));
         lines.add("The rows of --only fleets:");
         lines.addAll(Choice.help(List.of(FleetFault.values()), FleetFault::description));
+        lines.add("The rows of --only pods:");
+        lines.addAll(Choice.help(List.of(Pod.values()), Pod::description));
         lines.add("--only far-standby measures three regions with and without standby=true in the farthest.");
         return lines;
     }
@@ -118,8 +124,11 @@ final class ColumnArguments {
         if (topics.contains(ColumnTopic.FLEETS.word())) {
             known.addAll(List.of(FleetFault.values()));
         }
+        if (topics.contains(ColumnTopic.PODS.word())) {
+            known.addAll(List.of(Pod.values()));
+        }
         if (rows != null && (isReport || known.isEmpty())) {
-            throw new UsageException("--rows needs --only illnesses or fleets, and cannot be combined with --report");
+            throw new UsageException("--rows needs --only illnesses, fleets or pods, and cannot be combined with --report");
         }
         for (String row : rowNames()) {
             Choice.parse("--rows", known.toArray(Choice[]::new), row);

@@ -175,7 +175,7 @@ public final class Availability {
         contender.log("%s: the tree is loaded", trial.word());
         long view = service.view();
         Churn churn = new Churn(tree, Churn.Mix.CHURN, Churn.SATURATED);
-        SnapshotPurge purge = new SnapshotPurge(contender.side(), service.servers());
+        SnapshotPurge purge = new SnapshotPurge(contender.side(), service.dataDirectories());
         try (purge) {
             churn.run(0, contender.options().scenarios().cloudSeconds());
             add("throughput", "ops/s", Target.none(), churn.requestsPerSecond());

@@ -34,7 +34,7 @@ final class ChurnPhases implements Closeable {
         this.contender = contender;
         this.service = service;
         tree = new ChurnTree(service.addresses());
-        purge = new SnapshotPurge(contender.side(), service.servers());
+        purge = new SnapshotPurge(contender.side(), service.dataDirectories());
     }
 
     ChurnTree tree() {

@@ -31,7 +31,7 @@ public final class MixMeter extends Meter {
         return gets.getValueAtPercentile(50) / 1e6;
     }
 
-    public double medianSetMillis() {
-        return sets.getValueAtPercentile(50) / 1e6;
+    public double setMillis(double percentile) {
+        return sets.getValueAtPercentile(percentile) / 1e6;
     }
 }

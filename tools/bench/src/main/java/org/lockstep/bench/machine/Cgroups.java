@@ -8,6 +8,9 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.support.Sleep;
 
@@ -21,18 +24,44 @@ public final class Cgroups implements Closeable {
     private static final Duration REMOVAL_LIMIT = Duration.ofSeconds(60);
     private static final int POLL_MILLIS = 50;
 
-    private final List<Path> groups = new ArrayList<>();
+    private final int count;
+    /** The directories that contain the new cgroups. In v1, each controller has its own. */
+    private final Set<Path> parents = new CopyOnWriteArraySet<>();
+
     private final Thread removeAtExit = new Thread(this::remove, "remove-cgroups");
 
-    private Cgroups(int count, Path parent, String file, String limit) throws IOException {
+    private Cgroups(int count) {
+        this.count = count;
         Runtime.getRuntime().addShutdownHook(removeAtExit);
+    }
+
+    public static Cgroups withCpuLimit(int count, double cores) throws IOException {
+        String quota = Long.toString(Math.round(cores * PERIOD_MICROS));
+        return Files.exists(ROOT.resolve("cpu/cpu.cfs_quota_us"))
+                ? new Cgroups(count).limit(ownV1Group("cpu"), "cpu.cfs_quota_us", quota)
+                : new Cgroups(count).limit(ROOT, "cpu.max", quota + " " + PERIOD_MICROS);
+    }
+
+    /** One cgroup. */
+    public static Cgroups withMemoryLimit(int mebibytes) throws IOException {
+        return new Cgroups(1).limitMemory(mebibytes);
+    }
+
+    /** Call this before a process enters. The limit covers the heap, and the page cache that the server fills. */
+    public Cgroups limitMemory(int mebibytes) throws IOException {
+        return Files.exists(ROOT.resolve("memory/memory.limit_in_bytes"))
+                ? limit(ownV1Group("memory"), "memory.limit_in_bytes", mebibytes + "M")
+                : limit(ROOT, "memory.max", mebibytes + "M");
+    }
+
+    private Cgroups limit(Path parent, String file, String limit) throws IOException {
+        parents.add(parent);
         try {
-            for (int i = 0; i < count; i++) {
-                Path group = Files.createDirectory(
-                        parent.resolve("zkBench-" + ProcessHandle.current().pid() + "-" + i));
-                groups.add(group);
+            for (int index = 0; index < count; index++) {
+                Path group = Files.createDirectories(group(parent, index));
                 Files.writeString(group.resolve(file), limit, StandardOpenOption.WRITE);
             }
+            return this;
         } catch (IOException e) {
             close();
             throw new IOException(
@@ -42,18 +71,8 @@ public final class Cgroups implements Closeable {
         }
     }
 
-    public static Cgroups withCpuLimit(int count, double cores) throws IOException {
-        String quota = Long.toString(Math.round(cores * PERIOD_MICROS));
-        return Files.exists(ROOT.resolve("cpu/cpu.cfs_quota_us"))
-                ? new Cgroups(count, ownV1Group("cpu"), "cpu.cfs_quota_us", quota)
-                : new Cgroups(count, ROOT, "cpu.max", quota + " " + PERIOD_MICROS);
-    }
-
-    /** One cgroup. The limit covers the heap, and the page cache that the server fills. */
-    public static Cgroups withMemoryLimit(int mebibytes) throws IOException {
-        return Files.exists(ROOT.resolve("memory/memory.limit_in_bytes"))
-                ? new Cgroups(1, ownV1Group("memory"), "memory.limit_in_bytes", mebibytes + "M")
-                : new Cgroups(1, ROOT, "memory.max", mebibytes + "M");
+    private static Path group(Path parent, int index) {
+        return parent.resolve("zkBench-" + ProcessHandle.current().pid() + "-" + index);
     }
 
     /** Below this process's group, its own limits still apply. In a container, that group is mounted as the root. */
@@ -70,13 +89,20 @@ public final class Cgroups implements Closeable {
 
     /** A command that enters one of the cgroups, and then runs the words that follow it. */
     public List<String> commandPrefix(int index) {
-        Path processes = groups.get(index).resolve("cgroup.procs");
-        return List.of("sh", "-c", "echo $$ >\"$0\" && exec \"$@\"", processes.toString());
+        List<String> words = new ArrayList<>();
+        for (Path parent : parents) {
+            Path processes = group(parent, index).resolve("cgroup.procs");
+            words.addAll(List.of("sh", "-c", "echo $$ >\"$0\" && exec \"$@\"", processes.toString()));
+        }
+        return words;
     }
 
     /** Moves a running process into one of the cgroups. */
     public void add(int index, long pid) throws IOException {
-        Files.writeString(groups.get(index).resolve("cgroup.procs"), Long.toString(pid), StandardOpenOption.WRITE);
+        for (Path parent : parents) {
+            Path processes = group(parent, index).resolve("cgroup.procs");
+            Files.writeString(processes, Long.toString(pid), StandardOpenOption.WRITE);
+        }
     }
 
     @Override
@@ -87,6 +113,9 @@ public final class Cgroups implements Closeable {
 
     /** Linux refuses to remove a cgroup until its last process has ended. */
     private void remove() {
+        List<Path> groups = parents.stream()
+                .flatMap(parent -> IntStream.range(0, count).mapToObj(index -> group(parent, index)))
+                .toList();
         for (Path group : groups) {
             try {
                 Sleep.until(REMOVAL_LIMIT, POLL_MILLIS, () -> group.toFile().delete() || !Files.exists(group));

@@ -20,6 +20,7 @@ import org.lockstep.bench.servers.Column;
 import org.lockstep.bench.servers.ColumnOptions;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Phase;
+import org.lockstep.bench.small.SaturatedPods;
 import org.lockstep.bench.small.SmallInstallation;
 import org.lockstep.bench.support.Choice;
 
@@ -37,6 +38,7 @@ public enum ColumnTopic implements Choice {
     JOURNAL_COST("saturated writes with the event journal off and on, in turn", JournalCost::measure),
     SMALL("three small servers: start time, a light load and idle cost", SmallInstallation::measure),
     SMALL_LIMITED("that start and load with a quarter core each; needs root", SmallInstallation::measureLimited),
+    PODS("saturated --servers under CPU and memory limits; needs root", SaturatedPods::measure),
     FLEETS("fleets of clients that freeze, expire or lose their server; needs root", Fleets::measure);
 
     private static final int ENSEMBLE_SIZE = 3;
@@ -58,14 +60,14 @@ public enum ColumnTopic implements Choice {
     }
 
     boolean needsRoot() {
-        return this == CLOUD || this == CLOUD_THREE || this == CLOUD_LARGE || this == SMALL_LIMITED || this == FLEETS;
+        return EnumSet.of(CLOUD, CLOUD_THREE, CLOUD_LARGE, SMALL_LIMITED, PODS, FLEETS).contains(this);
     }
 
     /** How many servers each side has. */
     int servers(ComparisonOptions options) {
         return switch (this) {
             case CLOUD_THREE, KEEP_CLIENTS, MISSED_EVENTS, SMALL, SMALL_LIMITED, FLEETS -> ENSEMBLE_SIZE;
-            case JOURNAL_COST -> options.servers();
+            case JOURNAL_COST, PODS -> options.servers();
             default -> 1;
         };
     }
@@ -85,6 +87,7 @@ public enum ColumnTopic implements Choice {
             case LOCAL_CHURN -> List.of(Phase.RUN_IN, Phase.SATURATED);
             case SMALL -> List.copyOf(EnumSet.range(Phase.WRITER, Phase.STANDALONE));
             case SMALL_LIMITED -> List.of(Phase.LIMITED_200);
+            case PODS -> List.of(Phase.POD_RUN_IN, Phase.POD_SOAK, Phase.POD_SATURATED);
             case FLEETS -> List.of(Phase.CALM, Phase.FROZEN);
             default -> List.of();
         };
@@ -114,6 +117,7 @@ public enum ColumnTopic implements Choice {
             case QUEUE -> znodes + String.format(Locale.ROOT, "Backlog: %,d. ", plan.queueBacklog()) + rounds;
             case CLOUD_LARGE, SMALL_LIMITED -> phases;
             case SMALL -> "Starts: " + options.rounds() + ". " + phases;
+            case PODS -> "Servers per side: " + options.servers() + ". " + phases;
             case FLEETS -> "Expiries: " + options.rounds() + ". " + phases;
             case KEEP_CLIENTS -> RestartComparison.conditions(options);
             default -> znodes + phases;
@@ -121,6 +125,7 @@ public enum ColumnTopic implements Choice {
         int heap = switch (this) {
             case CLOUD_LARGE -> LargeTree.HEAP_MEGABYTES;
             case SMALL, SMALL_LIMITED -> SmallInstallation.HEAP_MEGABYTES;
+            case PODS -> SaturatedPods.HEAP_MEGABYTES;
             case FLEETS -> Fleets.HEAP_MEGABYTES;
             default -> options.heapMegabytes();
         };

@@ -114,6 +114,10 @@ public final class ScriptedEnsemble implements Closeable {
         return addresses;
     }
 
+    public List<Path> dataDirectories() {
+        return homes.stream().map(home -> home.resolve("data")).toList();
+    }
+
     public List<Long> pids() throws IOException {
         List<Long> pids = new ArrayList<>();
         for (Path home : homes) {

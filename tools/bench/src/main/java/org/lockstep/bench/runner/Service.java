@@ -72,6 +72,10 @@ public final class Service implements Closeable {
         return servers;
     }
 
+    public List<Path> dataDirectories() {
+        return servers.stream().map(ServerProcess::dataDir).toList();
+    }
+
     public EnsembleProcesses ensemble() {
         return ensemble;
     }

@@ -13,7 +13,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.support.Periodic;
-import org.lockstep.compat.servers.ServerProcess;
 
 /**
  * Counts Apache ZooKeeper's snapshots and keeps only the latest three, with their logs. Its own purge runs hourly at
@@ -27,11 +26,11 @@ public final class SnapshotPurge implements Closeable {
     private final Set<Path> seen = ConcurrentHashMap.newKeySet();
     private final Periodic purge;
 
-    public SnapshotPurge(Side side, List<ServerProcess> all) {
-        List<ServerProcess> servers = side == Side.APACHE ? all : List.of();
+    public SnapshotPurge(Side side, List<Path> dataDirectories) {
+        List<Path> directories = side == Side.APACHE ? dataDirectories : List.of();
         purge = new Periodic("snapshot-purge", PAUSE_MILLIS, () -> {
-            for (ServerProcess server : servers) {
-                seen.addAll(purge(server.dataDir().resolve("version-2")));
+            for (Path directory : directories) {
+                seen.addAll(purge(directory.resolve("version-2")));
             }
         });
     }

@@ -36,7 +36,6 @@ public final class SmallInstallation {
     private static final int RATE = 200;
     private static final int READ_PERCENT = 50;
     private static final int DEPTH = 1000;
-    private static final double LIMIT_CORES = 0.25;
     private static final String LIGHT_LOAD = RATE + " requests a second: ";
     private static final String MILLICORES = "millicores";
     private static final String PER_WRITE = "per write";
@@ -56,7 +55,7 @@ public final class SmallInstallation {
     }
 
     public static void measureLimited(Contender contender) throws IOException {
-        try (Cgroups limits = Cgroups.withCpuLimit(SERVERS, LIMIT_CORES)) {
+        try (Cgroups limits = Cgroups.withCpuLimit(SERVERS, Pod.QUARTER_CORE.cores())) {
             SmallInstallation installation = new SmallInstallation(contender, limits::commandPrefix);
             try (ScriptedEnsemble ensemble = installation.prepare(SERVERS, "start")) {
                 contender.add(START, "s", ensemble.start());
@@ -119,7 +118,8 @@ public final class SmallInstallation {
         Bench.runPrepared(load, meter);
         contender.add(label + "CPU", MILLICORES, usage.millicores());
         contender.add(label + "p50 of reads", "ms", meter.medianGetMillis());
-        contender.add(label + "p50 of writes", "ms", meter.medianSetMillis());
+        contender.add(label + "p50 of writes", "ms", meter.setMillis(50));
+        contender.add(label + "p99 of writes", "ms", meter.setMillis(99));
         double writes = Math.max(1, meter.sets());
         contender.add(label + "wake-ups of all servers", PER_WRITE, usage.wakeUps() / writes);
         if (segments != null) {
