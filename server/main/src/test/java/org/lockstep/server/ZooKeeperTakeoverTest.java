@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -131,6 +132,18 @@ class ZooKeeperTakeoverTest {
         StartException why = assertThrows(StartException.class, () -> start(dataDir).close());
         assertTrue(why.getMessage().contains(log + " is newer than any transaction log in"), why.getMessage());
         Files.move(log, logs.resolve(log.getFileName()));
+        start(dataDir).close();
+    }
+
+    /** ZooKeeper preallocates its logs, so a copy from before the last writes has the same name and size. */
+    @Test
+    void aStaleCopyOfALogDoesNotHideTheOriginal() throws Exception {
+        ByteBuffer bytes = ByteBuffer.allocate(64).put(new byte[] {'Z', 'K', 'L', 'G'}).putInt(2).putLong(0);
+        Path copy = Files.write(addLog(directory.resolve("data-log")), bytes.array());
+        Path log = Files.write(addLog(dataDir), bytes.putLong(1).array());
+        StartException why = assertThrows(StartException.class, () -> start(dataDir).close());
+        assertTrue(why.getMessage().contains(log + " differs from " + copy), why.getMessage());
+        Files.write(log, Files.readAllBytes(copy));
         start(dataDir).close();
     }
 

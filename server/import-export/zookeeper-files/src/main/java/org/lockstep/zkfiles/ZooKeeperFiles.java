@@ -88,6 +88,21 @@ public record ZooKeeperFiles(Path dataDir, List<Named> snapshots, List<Named> lo
                         + ", so its writes would be lost; nothing was changed. Move the logs to " + dataLogDir.resolve(VERSION_2)
                         + ", or leave out dataLogDir (for an import: --log-dir)");
             }
+            Named newest = logs.get(logs.size() - 1);
+            if (newest.zxid() == stray.zxid() && differ(stray.file(), newest.file())) {
+                throw new ZooKeeperDataException(stray.file() + " differs from " + newest.file() + ", so one of them lacks writes;"
+                        + " nothing was changed. Put the one that ZooKeeper wrote last into " + newest.file().getParent()
+                        + ", and move the other out of both directories");
+            }
+        }
+    }
+
+    private static boolean differ(Path one, Path other) {
+        try {
+            return Files.mismatch(one, other) >= 0;
+        } catch (IOException e) {
+            throw new ZooKeeperDataException("cannot read ZooKeeper's transaction log: " + e
+                    + "; check that this user has read permission", e);
         }
     }
 
