@@ -1,4 +1,4 @@
-# Sourced by zkServer.sh: chooses the server's JVM flags for speed and memory.
+# Sourced by zkServer.sh and the tests' ScriptTuning: chooses the server's JVM flags for speed and memory.
 # shellcheck shell=bash
 
 # Below this CPU limit, the optimizing compiler uses up the quota, and the whole server is throttled.
@@ -15,7 +15,7 @@ readonly USERS_FLAGS=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $SERVER_JVMF
 # user_sets REGEX
 user_sets() { [[ $USERS_FLAGS =~ $1 ]]; }
 
-# Sets TUNING, the flags for speed and memory. docs/production.md says what they gain. LockstepProcess has a copy.
+# find_tuning ZOO_CFG: sets TUNING, the flags for speed and memory. docs/production.md says what they gain.
 find_tuning() {
     # G1 never moves what takes half of a region. In smaller ones large znodes would leave no room in one piece for a large answer.
     TUNING=(-XX:+IgnoreUnrecognizedVMOptions -XX:G1HeapRegionSize=4m)
@@ -29,7 +29,7 @@ find_tuning() {
     # The heap starts small and grows with the load. Unlike -Xms, this suits any -Xmx.
     [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *InitialRAM* ]] || TUNING+=(-XX:InitialRAMPercentage=0)
     # A member that is still compiling delays everybody's writes. Less inlining halves the optimizing compiler's work.
-    if grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$CFG"; then
+    if grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$1"; then
         TUNING+=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=7)
     fi
     # By default, an idle JVM wakes up 24 times a second to update jstat's counters and to look for unused monitors.

@@ -147,7 +147,7 @@ build_command() {
     (($$ != 1)) || flags+=(-XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash "-XX:ErrorFile=$ZOO_LOG_DIR/hs_err_pid%p.log")
     # The script of release be3bb47 recognizes a server by this class name, and would report it stopped without stopping it.
     flags+=(-Dlockstep.main=org.lockstep.server.Main)
-    find_tuning
+    find_tuning "$CFG"
     flags+=("${TUNING[@]}")
     if choose_archive; then
         flags+=("${ARCHIVE_FLAGS[@]}")

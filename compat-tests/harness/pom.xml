@@ -14,4 +14,10 @@
     <!-- Apache ZooKeeper's server needs it, but its pom leaves it to the distribution. -->
     <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource><directory>../../bin</directory><includes><include>jvm.bash</include></includes></resource>
+    </resources>
+  </build>
 </project>

@@ -6,8 +6,8 @@ import java.util.Properties;
 
 /** Lockstep, from the classes on this JVM's class path or another build. {@code fsyncPolicy} is set as any other key of zoo.cfg. */
 public final class LockstepProcess extends ServerProcess {
-    /** The flags of bin/zkServer.sh that affect speed and memory. */
-    private static final List<String> TUNING = List.of("-XX:+AlwaysActAsServerClassMachine", "-XX:InitialRAMPercentage=0");
+    /** Lets an earlier release cope with large znodes. */
+    private static final List<String> RELEASED_TUNING = List.of("-XX:G1HeapRegionSize=4m");
 
     public LockstepProcess(ServerOptions options) {
         super(options);
@@ -27,12 +27,9 @@ public final class LockstepProcess extends ServerProcess {
     protected List<String> requiredJvmFlags() {
         List<String> flags = new ArrayList<>(List.of(
                 "--add-opens", "java.base/java.nio=ALL-UNNAMED",
-                "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED",
-                "-XX:G1HeapRegionSize=4m")); // as bin/zkServer.sh
+                "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED"));
         boolean isThisBuild = options().lockstepJars() == null;
-        if (isThisBuild) {
-            flags.addAll(TUNING);
-        }
+        flags.addAll(isThisBuild ? ScriptTuning.flags(options()) : RELEASED_TUNING);
         return flags;
     }
 

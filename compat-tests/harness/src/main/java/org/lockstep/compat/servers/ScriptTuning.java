@@ -1,0 +1,36 @@
+package org.lockstep.compat.servers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Asks bin/jvm.bash for the JVM flags that {@code zkServer.sh} gives a server on this JDK. */
+@NullMarked
+final class ScriptTuning {
+    private ScriptTuning() {}
+
+    static List<String> flags(ServerOptions options) {
+        try (InputStream in = requireNonNull(ScriptTuning.class.getResourceAsStream("/jvm.bash"))) {
+            String script = """
+                    JAVA_MAJOR=$1 SERVER_JVMFLAGS=$2
+                    %s
+                    find_tuning - <<<"$3"
+                    printf '%%s\\n' "${TUNING[@]}"
+                    """.formatted(new String(in.readAllBytes(), UTF_8));
+            String jdk = Integer.toString(Runtime.version().feature());
+            String given = String.join(" ", options.jvmFlags());
+            String config = options.serverId() == 0 ? "" : "server.1=";
+            return Command.output("bash", "-c", script, "jvm.bash", jdk, given, config)
+                    .lines()
+                    .filter(line -> line.startsWith("-")) // bash may warn of a missing locale
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
