@@ -128,7 +128,8 @@ final class ColumnArguments {
             known.addAll(List.of(Pod.values()));
         }
         if (rows != null && (isReport || known.isEmpty())) {
-            throw new UsageException("--rows needs --only illnesses, fleets or pods, and cannot be combined with --report");
+            throw new UsageException(
+                    "--rows needs --only illnesses, fleets or pods, and cannot be combined with --report");
         }
         for (String row : rowNames()) {
             Choice.parse("--rows", known.toArray(Choice[]::new), row);

@@ -210,7 +210,8 @@ final class CompareCommand implements BenchCommand {
                 "--report DIR --only " + Report.HEADLINES + " measures nothing, and only copies the headline results.",
                 "--only " + ReportTopic.ONE_SERVER.word() + " measures the report's rows for one server, and no-sync.",
                 "--only " + BarrierCost.NAME + " compares no-sync with and without barrierPaths.",
-                "--only " + KeeperComparison.NAME + " measures keeperExtensions, and needs .ci/slow --install.",
+                "--only " + KeeperComparison.NAME
+                        + " measures keeperExtensions, and needs .ci/stage --install integration.",
                 "",
                 "These scenarios need --servers 3, the last three 3 or more; --only " + Trial.ALL_SCENARIOS
                         + " runs them all:"));

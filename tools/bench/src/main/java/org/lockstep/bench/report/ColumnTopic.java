@@ -60,7 +60,8 @@ public enum ColumnTopic implements Choice {
     }
 
     boolean needsRoot() {
-        return EnumSet.of(CLOUD, CLOUD_THREE, CLOUD_LARGE, SMALL_LIMITED, PODS, FLEETS).contains(this);
+        return EnumSet.of(CLOUD, CLOUD_THREE, CLOUD_LARGE, SMALL_LIMITED, PODS, FLEETS)
+                .contains(this);
     }
 
     /** How many servers each side has. */
