@@ -39,6 +39,7 @@
     <module>server/main</module>
     <module>simulation</module>
     <module>testing</module>
+    <module>examples</module>
     <module>tools/cli</module>
     <module>tools/dist</module>
     <module>compat-tests/harness</module>
