@@ -175,4 +175,40 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- For tools/dist/release.sh. -->
+      <id>release-files</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals><goal>jar</goal></goals>
+                <configuration>
+                  <doclint>all,-missing</doclint>
+                  <detectOfflineLinks>false</detectOfflineLinks>
+                  <!-- On JDK 17, the text of links on these pages depends on the order in which the file system lists the sources. -->
+                  <noindex>true</noindex>
+                  <use>false</use>
+                  <!-- The default footer says "All rights reserved". -->
+                  <bottom>Lockstep ${project.version}</bottom>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId></plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

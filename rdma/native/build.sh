@@ -44,5 +44,7 @@ command -v "${compiler%% *}" >/dev/null || give_up "$compiler is not installed."
 printf '#include <%s>\n' infiniband/verbs.h rdma/rdma_cma.h | compile -E -x c - >/dev/null 2>&1 ||
     give_up "the RDMA headers are missing. Install librdmacm-dev and libibverbs-dev, or rdma-core-devel."
 mkdir -p "$directory"
-compile -fPIC -shared -Wl,-z,defs -o "$library" bridge.c -lrdmacm -libverbs -ldl ||
+# The debug information must not depend on where the sources and the JDK are, or two builds of a release would differ.
+compile -fdebug-prefix-map="$PWD"=. -fdebug-prefix-map="$java_home"=jdk \
+    -fPIC -shared -Wl,-z,defs -o "$library" bridge.c -lrdmacm -libverbs -ldl ||
     give_up "$compiler failed; see its messages above."

@@ -18,7 +18,14 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>org.lockstep</groupId><artifactId>server</artifactId></dependency>
+    <dependency>
+      <groupId>org.lockstep</groupId><artifactId>server</artifactId>
+      <!-- Native code for macOS, which the server does not use. -->
+      <exclusions>
+        <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-kqueue</artifactId></exclusion>
+        <exclusion><groupId>io.netty</groupId><artifactId>netty-resolver-dns-native-macos</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.lockstep</groupId><artifactId>cli</artifactId><version>${project.version}</version>
       <!-- ZooKeeper's client uses the server's Netty. -->
@@ -83,7 +90,6 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <includeScope>runtime</includeScope>
-          <excludeClassifiers>osx-x86_64,osx-aarch_64,windows-x86_64</excludeClassifiers>
           <silent>true</silent>
         </configuration>
         <executions>
@@ -272,6 +278,34 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- For release.sh. -->
+      <id>release-files</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>chart</id>
+                <phase>package</phase>
+                <goals><goal>single</goal></goals>
+                <configuration>
+                  <descriptors><descriptor>src/chart.xml</descriptor></descriptors>
+                  <finalName>lockstep-${project.version}</finalName>
+                  <appendAssemblyId>false</appendAssemblyId>
+                  <attach>false</attach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId>
+            <configuration><projectType>application</projectType></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>deb-arm64</id>
       <activation><os><arch>aarch64</arch></os></activation>

@@ -14,7 +14,12 @@
     <fileSet><directory>${basedir}/src/helm</directory><outputDirectory>helm</outputDirectory><excludes><exclude>*/Chart.yaml</exclude></excludes></fileSet>
     <fileSet><directory>${project.build.directory}</directory><outputDirectory>helm/lockstep</outputDirectory><includes><include>Chart.yaml</include></includes></fileSet>
     <fileSet><directory>${basedir}/../../docs</directory><outputDirectory>docs</outputDirectory></fileSet>
-    <fileSet><directory>${basedir}/../..</directory><outputDirectory>.</outputDirectory><includes><include>README.md</include><include>CHANGELOG.md</include></includes></fileSet>
+    <fileSet>
+      <directory>${basedir}/../..</directory><outputDirectory>.</outputDirectory>
+      <includes><include>README.md</include><include>CHANGELOG.md</include><include>LICENSE</include><include>SECURITY.md</include></includes>
+    </fileSet>
+    <!-- The manual links to these. -->
+    <fileSet><directory>${basedir}/../../examples/src/test/java</directory><outputDirectory>examples/src/test/java</outputDirectory></fileSet>
     <fileSet><directory>${basedir}/src/deb</directory><outputDirectory>systemd</outputDirectory><includes><include>rdma.conf</include></includes></fileSet>
     <fileSet>
       <directory>${basedir}/../../server/main/target</directory><outputDirectory>lib</outputDirectory>
