@@ -85,7 +85,7 @@
     <test.workload>${test.blockingClients} -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.workload>
     <!-- They use this instead, which depends on the tier. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <!-- The JDK that runs the tests. .ci/slow names a newer one. -->
+    <!-- The JDK that runs the tests. .ci/stage names a newer one. -->
     <test.javaHome>${java.home}</test.javaHome>
     <test.java>${test.javaHome}/bin/java</test.java>
     <!-- A leak's report says where the buffer was allocated. A stack trace of every later access would cost much more. -->
@@ -289,7 +289,8 @@
       <properties><test.hugePages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.hugePages></properties>
     </profile>
     <profile>
-      <!-- The slow tier alone. It needs root and system packages, which .ci/slow installs. -Dtest.tags=slow adds the release tier's tests. -->
+      <!-- The tests tagged slow. They need programs that .ci/stage installs, and those tagged root or platform need root.
+           -Dtest.tags=slow adds the release tier's tests. -->
       <id>slow</id>
       <properties>
         <test.tags>slow &amp; !release</test.tags>
