@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
-# Stands in for ZooKeeper's tool of this name, and says what to use instead.
+# Runs ZooKeeper's tool of this name on backups or other snapshots; see docs/cli.md.
 self=${BASH_SOURCE[0]}
 while [[ -L $self ]]; do link=$(readlink "$self") && [[ $link == /* ]] && self=$link || self=$(dirname "$self")/$link; done
-[[ ${1:-} != --version ]] || exec "$(dirname "$self")/zkServer.sh" version
-message="zkSnapshotComparer.sh: there are no snapshots in Lockstep. bin/zkExport.sh writes a stopped server's znodes as a snapshot that ZooKeeper's own tool can compare."
-if [[ ${1:-} == -h || ${1:-} == --help ]]; then
-    echo "$message"
-    exit 0
-fi
-echo "$message" >&2
-exit 1
+# shellcheck source=bin/snapshots.bash
+. "$(dirname "$self")/snapshots.bash"
+
+run_snapshot_tool SnapshotComparer '-l FILE -r FILE -b BYTES -n COUNT [-d] [-i]
+Lists the subtrees whose size differs between two snapshots.
+
+  -l, -r  the left and the right snapshot
+  -b      list those that differ by more than BYTES of data
+  -n      list those that differ by more than COUNT znodes
+  -d      print details of the comparison
+  -i      go through the tree interactively' "$@"

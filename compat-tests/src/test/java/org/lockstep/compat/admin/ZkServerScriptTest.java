@@ -316,12 +316,10 @@ class ZkServerScriptTest {
     }
 
     @Test
-    void toolsForZooKeepersFilesNameWhatToUseInstead() throws Exception {
-        for (String tool : List.of("zkTxnLogToolkit.sh", "zkSnapShotToolkit.sh", "zkSnapshotComparer.sh")) {
-            Run run = new ScriptRunner(directory, tool).run("file");
-            assertEquals(1, run.code());
-            assertTrue(run.err().startsWith(tool + ": there are no") && run.err().contains("bin/"), run.toString());
-        }
+    void theToolForTransactionLogsPointsToTheHistory() throws Exception {
+        Run run = new ScriptRunner(directory, "zkTxnLogToolkit.sh").run("file");
+        assertEquals(1, run.code());
+        assertTrue(run.err().contains("bin/lockstep history PATH"), run.toString());
     }
 
     @Test

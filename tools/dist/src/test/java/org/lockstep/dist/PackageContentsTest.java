@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the tarball and the Debian package contain. The image is built from the tarball. */
 class PackageContentsTest {
-    /** These scripts only say that Lockstep has no snapshots or transaction logs, so there is nothing to complete. */
+    /** These scripts take files or nothing, so they need no completion of their own. */
     private static final Set<String> WITHOUT_OPTIONS =
             Set.of("zkCleanup.sh", "zkSnapShotToolkit.sh", "zkSnapshotComparer.sh", "zkTxnLogToolkit.sh");
 
@@ -125,8 +125,14 @@ class PackageContentsTest {
     @Test
     void theDebPutsEveryCommandOnThePathWithCompletion() {
         Set<String> commands = new TreeSet<>(tarball.below("bin/").files().keySet());
-        commands.removeAll(
-                Set.of("zkEnv.sh", "common.bash", "completion.bash", "restart.bash", "jvm.bash", "cgroup.bash"));
+        commands.removeAll(Set.of(
+                "zkEnv.sh",
+                "common.bash",
+                "completion.bash",
+                "restart.bash",
+                "snapshots.bash",
+                "jvm.bash",
+                "cgroup.bash"));
         assertTrue(commands.contains("lockstep"), commands.toString());
         for (String command : commands) {
             assertEquals("/usr/share/lockstep/bin/" + command, deb.links().get("usr/bin/" + command));
