@@ -188,9 +188,10 @@ class PageTest {
             ensemble.start();
             AdminHttp.awaitListening(ensemble.server(0), ports.get(0));
             AdminHttp.awaitListening(ensemble.server(3), ports.get(3));
-            String healthy = "/^(leader|follower|observer)$/.test(document.getElementById('state')?.textContent)";
+            String healthy = "/^(member|observer)$/.test(document.getElementById('state')?.textContent)";
             browser.open("http://127.0.0.1:" + ports.get(0) + "/");
             browser.await(healthy);
+            assertEquals("", browser.run("document.body.innerText.match(/leader|follower/)?.[0] ?? ''").asText());
             assertEquals(List.of("badge", "frame"), green(browser));
 
             ensemble.server(2).kill();

@@ -51,6 +51,11 @@ function latency(micros) {
 
 // --- the ensemble, and this server
 
+/** The JSON has ZooKeeper's modes, for monitors. Lockstep has no leader. */
+function roleOf(state) {
+    return state === 'leader' || state === 'follower' ? 'member' : state;
+}
+
 function showState(text, kind) {
     byId('state').textContent = text;
     byId('state').className = 'badge ' + kind;
@@ -68,12 +73,13 @@ function showHealth(status) {
     const unavailable = servers.filter(isUnavailable).length;
     const mode = status.mode ?? 'starting';
     const kind = STATES[mode] ?? 'warn';
+    const role = roleOf(servers.find(server => server.id === status.id)?.state ?? mode);
     document.body.classList.toggle('degraded', unavailable > 0);
     if (kind === 'good' && unavailable > 0) {
-        showState(mode + ' · ' + unavailable + ' of ' + servers.length + ' servers unavailable', 'warn');
+        showState(role + ' · ' + unavailable + ' of ' + servers.length + ' servers unavailable', 'warn');
     } else {
         const standbys = servers.filter(server => server.standby).length;
-        showState(standbys > 0 ? mode + ' · ' + standbys + ' on standby' : mode, kind);
+        showState(standbys > 0 ? role + ' · ' + standbys + ' on standby' : role, kind);
     }
 }
 
@@ -97,7 +103,7 @@ function serverTile(server, own) {
     const name = element('b', {}, String(server.id));
     const tile = element('div', {class: 'server' + (server.id === own ? ' self' : '')}, name,
         server.id === own ? element('small', {class: 'dim'}, 'this server') : '',
-        element('span', {}, server.host), element('span', {class: STATES[server.state] ?? 'dim'}, server.state));
+        element('span', {}, server.host), element('span', {class: STATES[server.state] ?? 'dim'}, roleOf(server.state)));
     if (server.standby) {
         tile.append(element('span', {class: 'why dim'}, 'because ' + server.standby.why));
     }
