@@ -5,7 +5,8 @@
 _lockstep_words() {
     case $1:$PREVIOUS in
         ensemble:kill) echo 1 2 3 4 5 6 7 8 9 ;;
-        status:-o | status:--output | history:-o | history:--output) echo json table ;;
+        status:-o | status:--output) echo json roles table ;;
+        history:-o | history:--output) echo json table ;;
         rdma-test:--polling) echo busy adaptive event ;;
         rdma-test:--port | rdma-test:--seconds | *:--device | *:--address | *:--ring-bytes | *:--traffic-class) ;;
         bench:--op) echo create set get mix multi ls connect watch ;;
@@ -35,7 +36,7 @@ _lockstep_words() {
             [[ -n $FIRST ]] || echo follow status cutover cancel
             ;;
         members:*)
-            echo --server --to --password-file --wait
+            echo --server --to --config --password-file --wait
             [[ -n $FIRST ]] || echo list add remove
             ;;
         server-initialize:*) echo --configfile= --myid= --force ;;

@@ -25,7 +25,7 @@ Commands:
   start     create the ensemble if DIR has none, start stopped servers, and wait until all are serving
   stop      stop all servers
   restart   stop, then start
-  status    show each server's id, pid, ports, mode and view
+  status    show each server's id, pid, ports, role and view
   kill N    kill server N with SIGKILL; start brings it back
   logs      show the end of each server's log; -f follows the logs
 
@@ -293,8 +293,10 @@ stop() {
 
 # Prints the table; false unless every server serves.
 status() {
-    local id answer mode view pid all='' failed=0
-    printf '%-3s %-8s %-21s %-21s %-12s %s\n' id pid clients servers mode view
+    local id answer mode view pid all='' failed=0 column=mode
+    # Scripts read ZooKeeper's modes.
+    [[ ! -t 0 || ! -t 1 ]] || column=role
+    printf '%-3s %-8s %-21s %-21s %-12s %s\n' id pid clients servers $column view
     for id in $(ids); do
         find_addresses "$id"
         all+=,$CLIENTS mode=down view='' pid=-
@@ -304,6 +306,10 @@ status() {
         if answer=$(server "$id" status); then
             mode=$(sed -n 's/^Mode: //p' <<<"$answer")
             view=$(sed -n 's/^View: //p' <<<"$answer")
+            case $column:$mode:$view in
+                role:*'; rank '*) mode=member ;;
+                role:follower:*) mode=standby ;;
+            esac
         else
             failed=1
         fi

@@ -61,7 +61,7 @@ class CompletionTest {
     @Test
     void otherScripts() throws Exception {
         assertEquals(Set.of("status", "start", "stop"), complete("zkEnsemble.sh", "st"));
-        assertEquals(Set.of("json", "table"), complete("zkStatus.sh", "-o", ""));
+        assertEquals(Set.of("json", "roles", "table"), complete("zkStatus.sh", "-o", ""));
         assertEquals(Set.of("cancel", "cutover"), complete("zkMigrate.sh", "c"));
         assertEquals(Set.of("list"), complete("zkMembers.sh", "--server", "zk1", "l"));
         assertEquals(Set.of("get", "getAcl", "getAllChildrenNumber", "getEphemerals"),

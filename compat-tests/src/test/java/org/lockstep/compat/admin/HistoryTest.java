@@ -182,9 +182,6 @@ class HistoryTest {
                 "ZK_AUTH",
                 options -> lockstep(options.set("enforce.auth.enabled", "true"), "enforce.auth.schemes", "digest"));
         assertRefuses("it is Apache ZooKeeper, an older release", ApacheProcess::new);
-        Result clientPort = history(server.port(), "/");
-        assertEquals(1, clientPort.code());
-        assertTrue(clientPort.err().contains("not a client port"), clientPort.err());
     }
 
     private static ServerProcess lockstep(ServerOptions options, String key, String value) {

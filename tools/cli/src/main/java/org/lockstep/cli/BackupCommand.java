@@ -12,6 +12,7 @@ import org.lockstep.backup.KeptOrder;
 import org.lockstep.backup.SnapshotBackup;
 import org.lockstep.backup.SnapshotSource;
 import org.lockstep.backup.TargetException;
+import org.lockstep.cli.status.Ports;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.io.Progress;
@@ -46,8 +47,9 @@ final class BackupCommand extends Tool {
     private String to;
 
     @Mixin
-    private ServerOption server = ServerOption.optional("The admin servers of one ensemble (default: " + DEFAULT_SERVER
-            + "). The first that answers is used. Put https:// in front of each that uses TLS.");
+    private ServerOption server =
+            ServerOption.optional(AdminAddress.OPTION_HELP + " The first that answers is used (default: "
+                    + DEFAULT_SERVER + "; without a zoo.cfg, the running ensemble of zkEnsemble.sh comes first).");
 
     @Option(
             names = "--timeout",
@@ -66,10 +68,14 @@ final class BackupCommand extends Tool {
 
     @Override
     int run() throws InterruptedException {
-        validate();
-        List<SnapshotSource> servers = addresses().stream()
-                .map(address ->
-                        new SnapshotSource(address, System.getenv("ZK_AUTH"), Duration.ofSeconds(timeoutSeconds)))
+        List<String> addresses = addresses();
+        validate(addresses);
+        List<SnapshotSource> servers = addresses.stream()
+                .map(address -> new SnapshotSource(
+                        address,
+                        new AdminAddress(address)::url,
+                        System.getenv("ZK_AUTH"),
+                        Duration.ofSeconds(timeoutSeconds)))
                 .toList();
         try {
             if (follow) {
@@ -80,26 +86,26 @@ final class BackupCommand extends Tool {
                     servers,
                     err()::println,
                     source -> SnapshotBackup.request(source, rate * MEGABYTE, Progress.ofTerminal())));
-        } catch (SnapshotSource.RefusedException e) {
+        } catch (SnapshotSource.RefusedException | Ports.WrongPortException e) {
             throw new CommandFailure(REFUSED, e);
         } catch (TargetException e) {
             throw new CommandFailure(FAILED, e);
         } catch (HttpTimeoutException e) {
             throw new CommandFailure(
                     REFUSED,
-                    "cannot back up " + String.join(",", addresses()) + ": " + e.getMessage()
+                    "cannot back up " + String.join(",", addresses) + ": " + e.getMessage()
                             + "; check the server, or raise --timeout");
         } catch (FileSystemException e) {
             throw new CommandFailure(REFUSED, "cannot write to " + to + ": " + CommandFailure.reason(e));
         } catch (IOException e) {
             throw new CommandFailure(
                     REFUSED,
-                    "cannot back up " + String.join(",", addresses()) + ": " + CommandFailure.reason(e)
-                            + "; check that --server names the admin server (admin.serverPort)");
+                    "cannot back up " + String.join(",", addresses) + ": " + CommandFailure.reason(e) + "; "
+                            + AdminAddress.ADVICE);
         }
     }
 
-    private void validate() {
+    private void validate(List<String> addresses) {
         if (to.isEmpty()) {
             throw usageError("--to must name a directory, or be - for standard output.");
         }
@@ -112,10 +118,10 @@ final class BackupCommand extends Tool {
         if (timeoutSeconds <= 0) {
             throw usageError("--timeout must be at least 1.");
         }
-        if (addresses().size() > KeptOrder.SOURCES_MAX) {
+        if (addresses.size() > KeptOrder.SOURCES_MAX) {
             throw usageError("--server takes at most " + KeptOrder.SOURCES_MAX + " servers.");
         }
-        for (String address : addresses()) {
+        for (String address : addresses) {
             if (!address.matches("(https?://)?[^/]+:[0-9]{1,5}")
                     || AdminUrl.parse(address, "").isEmpty()) {
                 throw usageError("Invalid --server '" + address + "'; expected HOST:PORT or https://HOST:PORT.");
@@ -124,7 +130,9 @@ final class BackupCommand extends Tool {
     }
 
     private List<String> addresses() {
-        return ServerOption.split(server.value().orElse(DEFAULT_SERVER));
+        return ServerOption.split(server.value()
+                .or(() -> TrialEnsemble.configFile(Target.defaultDirectory()).map(Target::connectString))
+                .orElse(DEFAULT_SERVER));
     }
 
     private int save(SnapshotBackup backup) {

@@ -8,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.cli.history.HistoryResponse;
 import org.lockstep.cli.history.HistoryText;
+import org.lockstep.cli.status.Ports;
 import org.lockstep.server.history.HistorySearch;
 import org.lockstep.wire.ClientText;
 import org.lockstep.wire.Paths;
@@ -46,8 +47,7 @@ final class HistoryCommand extends Tool {
     private Target target;
 
     @Mixin
-    private ServerOption server =
-            ServerOption.optional("Admin servers (admin.serverPort). Put https:// in front of each that uses TLS.");
+    private ServerOption server = ServerOption.optional(AdminAddress.OPTION_HELP);
 
     @Option(
             names = {"-n", "--limit"},
@@ -66,8 +66,8 @@ final class HistoryCommand extends Tool {
         validate();
         String auth = System.getenv("ZK_AUTH");
         String credentials = auth == null || auth.isEmpty() ? null : auth;
-        for (URI url : urls()) {
-            HistoryResponse history = fetch(url, credentials);
+        for (AdminAddress admin : target.adminServers(server, this)) {
+            HistoryResponse history = fetch(admin, credentials);
             if (history != null) {
                 print(history, credentials == null);
                 return 0;
@@ -88,30 +88,20 @@ final class HistoryCommand extends Tool {
         }
     }
 
-    private List<URI> urls() {
-        List<String> given = target.addresses(server);
-        List<String> addresses = given.isEmpty() ? List.of(AdminUrl.configuredAddress(target.settings())) : given;
-        return addresses.stream()
-                .map(address -> AdminUrl.parse(address, HistoryResponse.request(path, limit))
-                        .orElseThrow(() -> usageError("There is no address in '" + address + "'; expected HOST:PORT.")))
-                .toList();
-    }
-
     /** Reports a failure and returns null. */
-    private @Nullable HistoryResponse fetch(URI url, @Nullable String credentials) {
+    private @Nullable HistoryResponse fetch(AdminAddress admin, @Nullable String credentials) {
         String problem;
         try {
-            return HistoryResponse.fetch(url, credentials);
-        } catch (HistoryResponse.RefusedException e) {
+            return HistoryResponse.fetch(URI.create(admin.url() + HistoryResponse.request(path, limit)), credentials);
+        } catch (HistoryResponse.RefusedException | Ports.WrongPortException e) {
             problem = e.getMessage();
         } catch (SSLException e) {
             problem = CommandFailure.reason(e) + "; set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE, and use a HOST"
                     + " that the certificate names";
         } catch (IOException e) {
-            problem = CommandFailure.reason(e)
-                    + "; check that this is a running admin server (admin.serverPort), not a client port";
+            problem = CommandFailure.reason(e) + "; " + AdminAddress.ADVICE;
         }
-        warn(ClientText.inOneLine("cannot query " + url.getAuthority() + ": " + problem));
+        warn(ClientText.inOneLine("cannot query " + admin + ": " + problem));
         return null;
     }
 

@@ -1,7 +1,6 @@
 package org.lockstep.cli;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +21,9 @@ import picocli.CommandLine.Parameters;
         name = "members",
         header = "List, add or remove the servers of a running ensemble.",
         customSynopsis = {
-            "${COMMAND-FULL-NAME} [list] --server HOST:PORT[,...]",
-            "       ${COMMAND-FULL-NAME} add LINE... --server HOST:PORT[,...] [OPTIONS]",
-            "       ${COMMAND-FULL-NAME} remove ID... --server HOST:PORT[,...] [OPTIONS]"
+            "${COMMAND-FULL-NAME} [list] [OPTIONS]",
+            "       ${COMMAND-FULL-NAME} add LINE... [OPTIONS]",
+            "       ${COMMAND-FULL-NAME} remove ID... [OPTIONS]"
         },
         description = "Changes need reconfigEnabled=true on every server, and the super user's password.",
         exitCodeList = {"0:Success.", "2:Invalid arguments.", "17:The request failed or was refused."},
@@ -43,8 +42,12 @@ final class MembersCommand extends Tool {
     private List<String> servers = new ArrayList<>();
 
     @Mixin
-    private ServerOption server =
-            ServerOption.required("Client ports of the ensemble. One reachable server is enough.", "--to");
+    private ServerOption server = ServerOption.optional(
+            "Client ports (default: those in zoo.cfg; without one, the running ensemble of zkEnsemble.sh, or zoo_sample.cfg). One reachable server is enough.",
+            "--to");
+
+    @Option(names = "--config", paramLabel = "DIR", description = "The configuration directory.")
+    private Path directory = Target.defaultDirectory();
 
     @Option(
             names = "--password-file",
@@ -64,7 +67,9 @@ final class MembersCommand extends Tool {
     @Override
     int run() throws InterruptedException {
         validate();
-        Request request = prepare();
+        server.refuseAdminPorts(FAILED);
+        String connectString = server.value().orElseGet(this::configuredServers);
+        Request request = prepare(connectString);
         while (true) {
             try {
                 String list = request.send();
@@ -72,7 +77,7 @@ final class MembersCommand extends Tool {
                                 list.isEmpty()
                                         ? "This is a standalone server. To make it an ensemble, set standaloneEnabled=false and add a server.N line."
                                         : list);
-                StatusReport.membershipNotes(addresses()).forEach(err()::println);
+                StatusReport.membershipNotes(Addresses.parse(connectString)).forEach(err()::println);
                 return 0;
             } catch (IOException e) {
                 if (!retry) {
@@ -84,8 +89,12 @@ final class MembersCommand extends Tool {
         }
     }
 
-    private List<InetSocketAddress> addresses() {
-        return Addresses.parse(server.value().orElseThrow());
+    private String configuredServers() {
+        try {
+            return Target.connectString(Target.defaultFile(directory));
+        } catch (CommandFailure e) {
+            throw usageError(e.getMessage() + ". Name the ensemble with --server HOST:PORT.");
+        }
     }
 
     private void validate() {
@@ -98,9 +107,9 @@ final class MembersCommand extends Tool {
         }
     }
 
-    private Request prepare() {
+    private Request prepare(String connectString) {
         try {
-            Membership membership = new Membership(addresses());
+            Membership membership = new Membership(Addresses.parse(connectString));
             if (action.equals("list")) {
                 return membership::list;
             }

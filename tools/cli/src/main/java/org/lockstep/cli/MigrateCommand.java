@@ -128,6 +128,7 @@ final class MigrateCommand extends Tool {
         if (action.equals("follow") && from == null) {
             throw usageError("follow needs --from HOST:PORT.");
         }
+        server.refuseAdminPorts(FAILED);
         try {
             List<InetSocketAddress> old = from == null ? List.of() : Addresses.parse(from);
             Migration migration = new Migration(

@@ -71,7 +71,7 @@ final class RecoverCommand extends Tool {
 
     @Override
     int run() {
-        if (!dryRun && !confirmed && !Boolean.getBoolean("lockstep.terminal")) {
+        if (!dryRun && !confirmed && !isOnTerminal()) {
             throw usageError("There is no terminal to ask for confirmation; use --dry-run, then --yes.");
         }
         ServerConfig config = config();

@@ -56,7 +56,7 @@ final class RestoreCommand extends Tool {
     private @Nullable String subtree;
 
     @Mixin
-    private ServerOption server = ServerOption.optional("With --subtree: the connect string of the ensemble.");
+    private ServerOption server = ServerOption.optional("With --subtree: client ports, as in a connect string.");
 
     @Option(
             names = "--dry-run",
@@ -71,6 +71,7 @@ final class RestoreCommand extends Tool {
             description = "Restore nothing. Read FILE, or every backup in DIR, and print what can be restored.")
     private boolean verify;
 
+    private final Progress progress = Progress.ofTerminal();
     private Restore.Point point = Restore.Point.LATEST;
 
     @Option(
@@ -108,7 +109,7 @@ final class RestoreCommand extends Tool {
         if (verify) {
             return verify();
         }
-        Restore restore = new Restore(file, point, Progress.ofTerminal(), this::warn);
+        Restore restore = new Restore(file, point, progress, this::warn);
         try {
             if (subtree == null) {
                 toDirectory(restore);
@@ -133,7 +134,7 @@ final class RestoreCommand extends Tool {
             throw usageError("--verify takes only a backup file or a backup directory.");
         }
         try {
-            List<String> problems = new Verification(Progress.ofTerminal()).run(file, out()::println);
+            List<String> problems = new Verification(progress).run(file, this::print);
             problems.forEach(this::warn);
             return problems.isEmpty() ? 0 : FAILED;
         } catch (ZooKeeperDataException | DataDirectoryException | LogFailedException e) {
@@ -166,6 +167,12 @@ final class RestoreCommand extends Tool {
         if (!path.matches("/|(/[^/]+)+")) {
             throw usageError("Invalid --subtree '" + path + "'; expected a znode path such as /app.");
         }
-        restore.toServer(connectString, path, dryRun, delete, out()::println);
+        server.refuseAdminPorts(REFUSED);
+        restore.toServer(connectString, path, dryRun, delete, this::print);
+    }
+
+    private void print(String line) {
+        progress.erase();
+        out().println(line);
     }
 }

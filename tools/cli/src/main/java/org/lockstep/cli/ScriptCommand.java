@@ -63,7 +63,9 @@ abstract class ScriptCommand extends Tool {
                 "  -timeout MILLISECONDS             Session timeout (default: 30000).",
                 "  -r                                Also accept a read-only server.",
                 "  -waitforconnection                Connect before reading any command.",
-                "  -client-configuration FILE        Client properties, such as those for TLS."
+                "  -client-configuration FILE        Client properties, such as those for TLS.",
+                "",
+                "Without -server and without a zoo.cfg, 'lockstep cli' prefers the running ensemble of zkEnsemble.sh."
             },
             exitCodeList = {"0:Success.", "1:The last command failed.", "127:Unknown command."})
     static final class Cli extends ScriptCommand {
@@ -81,7 +83,11 @@ abstract class ScriptCommand extends Tool {
         @Option(names = "--config", paramLabel = "DIR", description = "The configuration directory.")
         private @Nullable String directory;
 
-        @Parameters(arity = "0..1", paramLabel = "FILE", description = "The file to check (default: zoo.cfg).")
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "FILE",
+                description =
+                        "The file to check (default: zoo.cfg; without one, that of a running server of zkEnsemble.sh, or zoo_sample.cfg).")
         private @Nullable String file;
 
         @Override
@@ -93,6 +99,9 @@ abstract class ScriptCommand extends Tool {
             arguments.add("doctor");
             if (file != null) {
                 arguments.add(file);
+            } else {
+                TrialEnsemble.configFile(directory == null ? Target.defaultDirectory() : Path.of(directory))
+                        .ifPresent(trial -> arguments.add(trial.toString()));
             }
             return runScript("zkServer.sh", arguments);
         }

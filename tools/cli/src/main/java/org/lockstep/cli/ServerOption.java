@@ -4,12 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.cli.status.Ports;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code --server}, as a mixin for every command that contacts a server. The command says which port it means. */
+/** {@code --server}, as a mixin for every command that contacts a server. All of them take client ports. */
 @NullMarked
 @Command
 final class ServerOption {
@@ -26,8 +27,8 @@ final class ServerOption {
                 .build();
     }
 
-    static ServerOption optional(String description) {
-        return new ServerOption(false, description);
+    static ServerOption optional(String description, String... otherNames) {
+        return new ServerOption(false, description, otherNames);
     }
 
     static ServerOption required(String description, String... otherNames) {
@@ -42,6 +43,14 @@ final class ServerOption {
     /** The value as it was typed. */
     Optional<String> value() {
         return Optional.ofNullable(option.getValue());
+    }
+
+    /** For commands that write, and so use only the addresses given. A session on an admin port would just time out. */
+    void refuseAdminPorts(int exitCode) {
+        List<String> addresses = value().map(ServerOption::split).orElse(List.of());
+        if (!addresses.isEmpty() && addresses.stream().allMatch(each -> Ports.kindOf(each) == Ports.Kind.ADMIN)) {
+            throw new CommandFailure(exitCode, Ports.notAClientPort(addresses.get(0)));
+        }
     }
 
     /** The distinct addresses in a comma-separated list. */

@@ -1,8 +1,6 @@
 package org.lockstep.cli;
 
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Properties;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.cli.status.Discovery;
 import org.lockstep.cli.status.StatusReport;
@@ -17,7 +15,7 @@ import picocli.CommandLine.Option;
         name = "status",
         header = "Show each server's state and whether one can be restarted.",
         description =
-                "Finds the whole ensemble from one client port, or from the configuration, and queries every server. One that may be running but cannot be reached is shown as unchecked. Works with ZooKeeper servers too.",
+                "Finds the whole ensemble from one server, or from the configuration, and queries every server. One that may be running but cannot be reached is shown as unchecked. Works with ZooKeeper servers too.",
         exitCodeOnInvalidInput = Target.INVALID,
         exitCodeOnExecutionException = Target.INVALID,
         exitCodeList = {
@@ -32,22 +30,29 @@ final class StatusCommand extends Tool {
     private Target target;
 
     @Mixin
-    private ServerOption server = ServerOption.optional("Client ports. One server that is serving is enough.");
+    private ServerOption server =
+            ServerOption.optional("Client ports or admin ports. One server that is serving is enough.");
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "table (the default) or json.")
-    private String format = "table";
+            description =
+                    "roles (the default on a terminal), table (the default elsewhere, with ZooKeeper's modes) or json.")
+    private String format = isOnTerminal() ? "roles" : "table";
 
     @Override
     int run() {
-        List<String> formats = List.of("table", "json");
+        List<String> formats = List.of("roles", "table", "json");
         if (!formats.contains(format)) {
             throw usageError(UsageErrors.unknown("output format", format, formats));
         }
         StatusReport report = query();
-        (format.equals("json") ? report.json() : report.table()).forEach(out()::println);
+        List<String> lines = switch (format) {
+            case "json" -> report.json();
+            case "roles" -> report.roleTable();
+            default -> report.table();
+        };
+        lines.forEach(out()::println);
         return report.servingVoters() == 0 ? 2 : report.allServing() ? 0 : 1;
     }
 
@@ -57,12 +62,7 @@ final class StatusCommand extends Tool {
             if (!addresses.isEmpty()) {
                 return Discovery.fromAddresses(addresses, this::warn);
             }
-            Properties settings = target.settings();
-            String dynamicFile = settings.getProperty("dynamicConfigFile", "");
-            if (!dynamicFile.isEmpty()) {
-                settings.putAll(Target.read(Path.of(dynamicFile)));
-            }
-            return Discovery.fromFile(settings, this::warn);
+            return Discovery.fromFile(Target.withDynamicFile(target.settings()), this::warn);
         } catch (ConfigException e) {
             throw new CommandFailure(Target.INVALID, e);
         }

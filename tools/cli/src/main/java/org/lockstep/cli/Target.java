@@ -5,12 +5,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.cli.status.Discovery;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ConfigQuery;
-import org.lockstep.server.doctor.RunningServer;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,8 +18,6 @@ import picocli.CommandLine.Parameters;
 final class Target {
     /** The exit code of these commands for invalid arguments or an unusable configuration. */
     static final int INVALID = 3;
-
-    private static final int TRIAL_SERVERS_MAX = 9;
 
     @Parameters(
             arity = "0..1",
@@ -48,9 +45,21 @@ final class Target {
                 .orElse(List.of());
     }
 
+    /** The admin servers at the given addresses, or else the one in the configuration. */
+    List<AdminAddress> adminServers(ServerOption server, Tool command) {
+        List<String> given = addresses(server);
+        List<String> addresses = given.isEmpty() ? List.of(AdminUrl.configuredAddress(settings())) : given;
+        for (String address : addresses) {
+            if (AdminUrl.parse(address, "").isEmpty()) {
+                throw command.usageError("There is no address in '" + address + "'; expected HOST:PORT.");
+            }
+        }
+        return addresses.stream().map(AdminAddress::new).toList();
+    }
+
     /** The settings of the configuration file. They are not validated: the file may be another machine's. */
     Properties settings() {
-        Path file = file();
+        Path file = argument == null ? defaultFile(directory) : file(argument, directory);
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw new CommandFailure(INVALID, "cannot read " + file + "; name a zoo.cfg, or give HOST:PORT");
         }
@@ -66,26 +75,27 @@ final class Target {
         }
     }
 
-    private Path file() {
-        Path file = file(argument, directory);
-        return argument == null && file.endsWith("zoo_sample.cfg")
-                ? runningTrialServer().orElse(file)
-                : file;
+    /** Adds the server lines of the dynamic configuration file, if the settings name one. */
+    static Properties withDynamicFile(Properties settings) {
+        String dynamicFile = settings.getProperty("dynamicConfigFile", "");
+        if (!dynamicFile.isEmpty()) {
+            settings.putAll(read(Path.of(dynamicFile)));
+        }
+        return settings;
     }
 
-    /** The zoo.cfg of a running server in the default directory of zkEnsemble.sh. */
-    private Optional<Path> runningTrialServer() {
-        Path ensemble = directory.toAbsolutePath().normalize().resolveSibling("ensemble-data");
-        return IntStream.rangeClosed(1, TRIAL_SERVERS_MAX)
-                .mapToObj(id -> ensemble.resolve(Integer.toString(id)))
-                .filter(server -> isRunning(server.resolve("data/zookeeper_server.pid")))
-                .map(server -> server.resolve("zoo.cfg"))
-                .findFirst();
+    /** The client ports of the servers in a zoo.cfg. */
+    static String connectString(Path file) {
+        try {
+            return String.join(",", Discovery.clientAddresses(withDynamicFile(read(file))));
+        } catch (ConfigException e) {
+            throw new CommandFailure(INVALID, e);
+        }
     }
 
-    private static boolean isRunning(Path pidFile) {
-        long pid = RunningServer.pidIn(pidFile);
-        return pid != 0 && ProcessHandle.of(pid).isPresent();
+    /** zoo.cfg, that of the running trial ensemble, or the sample, in that order. */
+    static Path defaultFile(Path directory) {
+        return TrialEnsemble.configFile(directory).orElseGet(() -> file(null, directory));
     }
 
     /** The configuration file that {@code argument} names, or the default one. */

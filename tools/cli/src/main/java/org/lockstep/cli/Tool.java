@@ -48,6 +48,11 @@ abstract class Tool implements Callable<Integer> {
         }
     }
 
+    /** Whether {@code bin/lockstep} found that standard input and standard output are both a terminal. */
+    static boolean isOnTerminal() {
+        return Boolean.getBoolean("lockstep.terminal");
+    }
+
     final PrintWriter out() {
         return spec.commandLine().getOut();
     }

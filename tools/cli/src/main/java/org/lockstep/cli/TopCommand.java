@@ -5,9 +5,9 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Properties;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.cli.status.Ports;
 import org.lockstep.cli.top.EnsembleMetrics;
 import org.lockstep.cli.top.TopScreen;
 import org.lockstep.cli.top.TopText;
@@ -31,15 +31,11 @@ import picocli.CommandLine.Option;
         },
         footer = "For https, set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE.")
 final class TopCommand extends Tool {
-    /** {@code bin/lockstep} sets it to true if standard input and standard output are both a terminal. */
-    private static final String TERMINAL_PROPERTY = "lockstep.terminal";
-
     @Mixin
     private Target target;
 
     @Mixin
-    private ServerOption server =
-            ServerOption.optional("Admin servers (admin.serverPort). Put https:// in front of each that uses TLS.");
+    private ServerOption server = ServerOption.optional(AdminAddress.OPTION_HELP);
 
     @Option(
             names = {"-n", "--iterations"},
@@ -58,14 +54,15 @@ final class TopCommand extends Tool {
         if (iterations < 0 || delaySeconds < 0 || !Double.isFinite(delaySeconds)) {
             throw usageError("-n and -d must be zero or a positive number.");
         }
-        List<URI> urls = new ArrayList<>(urls());
-        try (TopScreen screen = TopScreen.open(Boolean.getBoolean(TERMINAL_PROPERTY), iterations != 1, out(), err())) {
-            boolean responded = update(screen, urls);
+        List<AdminAddress> servers = new ArrayList<>(target.adminServers(server, this));
+        String path = commandsPath() + "/ensemble";
+        try (TopScreen screen = TopScreen.open(isOnTerminal(), iterations != 1, out(), err())) {
+            boolean responded = update(screen, servers, path);
             for (int done = 1; iterations == 0 || done < iterations; done++) {
                 if (screen.awaitQuit((long) (delaySeconds * 1000))) {
                     return 0;
                 }
-                responded = update(screen, urls);
+                responded = update(screen, servers, path);
             }
             return responded ? 0 : 1;
         } catch (IOException e) {
@@ -73,40 +70,33 @@ final class TopCommand extends Tool {
         }
     }
 
-    /** Moves each server that fails to the end of {@code urls}, so that later updates do not wait for it. */
-    private boolean update(TopScreen screen, List<URI> urls) {
+    /** Moves each server that fails to the end of {@code servers}, so that later updates do not wait for it. */
+    private boolean update(TopScreen screen, List<AdminAddress> servers, String path) {
         List<String> errors = new ArrayList<>();
-        for (URI url : List.copyOf(urls)) {
+        for (AdminAddress admin : List.copyOf(servers)) {
             try {
-                screen.show(new TopText(EnsembleMetrics.fetch(url)));
+                URI url = AdminUrl.parse(admin.url(), path).orElseThrow(() -> usageError("Invalid admin.commandURL."));
+                screen.show(new TopText(EnsembleMetrics.fetch(url), isOnTerminal()));
                 return true;
+            } catch (Ports.WrongPortException e) {
+                errors.addAll(
+                        List.of(ClientText.inOneLine(CommandFailure.reason(e)).split("(?<=;) ")));
             } catch (IOException e) {
-                Collections.rotate(urls, -1);
-                errors.add("Cannot query " + url + ": " + ClientText.inOneLine(CommandFailure.reason(e)));
+                errors.add("Cannot query " + admin + path + ": " + ClientText.inOneLine(CommandFailure.reason(e)));
                 errors.add(
                         e instanceof SSLException
                                 ? "Set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE, and use a HOST that the certificate names."
-                                : "Check that HOST:PORT is a running admin server (admin.serverPort), not a client port.");
+                                : "Please " + AdminAddress.ADVICE + ".");
             }
+            Collections.rotate(servers, -1);
         }
         screen.showError(errors);
         return false;
     }
 
-    private List<URI> urls() {
-        List<String> addresses = target.addresses(server);
-        return addresses.isEmpty()
-                ? List.of(configuredUrl())
-                : addresses.stream().map(address -> url(address, "/commands")).toList();
-    }
-
-    private URI configuredUrl() {
-        Properties settings = target.settings();
-        return url(AdminUrl.configuredAddress(settings), AdminUrl.setting(settings, "admin.commandURL", "/commands"));
-    }
-
-    private URI url(String address, String commandsPath) {
-        return AdminUrl.parse(address, commandsPath + "/ensemble")
-                .orElseThrow(() -> usageError("There is no address in '" + address + "'; expected HOST:PORT."));
+    private String commandsPath() {
+        return target.addresses(server).isEmpty()
+                ? AdminUrl.setting(target.settings(), "admin.commandURL", "/commands")
+                : "/commands";
     }
 }

@@ -89,6 +89,14 @@ class LockstepTest {
     }
 
     @Test
+    void theManualListsTheCommands() throws IOException {
+        List<String> page = Files.readAllLines(Path.of(System.getProperty("basedir"), "../../docs/cli.md"));
+        commands()
+                .forEach(name ->
+                        assertTrue(page.stream().anyMatch(line -> line.matches("\\| \\[?`" + name + "`.*")), name));
+    }
+
+    @Test
     void aScriptUsesItsOwnName() {
         Result help = run(Lockstep.commandLine("backup", "zkBackup.sh"), "--help");
         assertTrue(help.out().contains("Usage: zkBackup.sh "), help.out());
@@ -138,7 +146,7 @@ class LockstepTest {
             restore DIR/f DIR/d --to-zxid 12       | 2 | expected a hexadecimal zxid such as 0x100000a2f.
             import DIR --id -1                     | 2 | --id -1 is not a valid server id.
             members remove --to 127.0.0.1:1        | 2 | remove needs at least one server id.
-            members list                           | 2 | Missing required option: '--server=HOST:PORT[,...]'
+            members list --config DIR              | 2 | Name the ensemble with --server HOST:PORT.
             migrate --to 127.0.0.1:1               | 2 | follow needs --from HOST:PORT.
             """)
     void aUsageErrorIsNamedInTwoLinesAndChangesNothing(String line, int code, String message) {

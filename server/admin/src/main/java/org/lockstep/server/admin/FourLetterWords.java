@@ -4,11 +4,12 @@ import com.codahale.metrics.Gauge;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.function.Function;
+import org.lockstep.server.config.AdminConfig;
 import org.lockstep.wire.door.WordAnswer;
 
 /**
  * Answers ZooKeeper's four-letter words. Which ones may be asked is the operator's choice ({@code 4lw.commands.whitelist});
- * {@code srvr} always may. The answer to {@code hash} is empty: there is no tree digest history.
+ * {@code srvr} and {@code admn} always may. The answer to {@code hash} is empty: there is no tree digest history.
  */
 public final class FourLetterWords {
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
@@ -37,6 +38,7 @@ public final class FourLetterWords {
         "ruok", server -> "imok",
         "srvr", server -> server.isAvailable() ? StatText.srvr(server) : NOT_SERVING + RoleText.lines(server.role()),
         "stat", server -> server.isAvailable() ? StatText.stat(server) : NOT_SERVING,
+        "admn", server -> adminPort(server.config().admin()),
         "isro", FourLetterWords::isReadOnly,
         "gtmk", server -> TRACE_MASK,
         "stmk", server -> TRACE_MASK, // nothing is traced here, so there is nothing to set
@@ -79,6 +81,14 @@ public final class FourLetterWords {
 
     private static boolean knowsKeeperWords(ServerFacts server) {
         return server.config().sharedSettings().keeperExtensions() || server.settings().inForce().keeperExtensions();
+    }
+
+    /** Lets the command line find the admin server from a client port. */
+    private static String adminPort(AdminConfig admin) {
+        if (!admin.enabled()) {
+            return "off\n";
+        }
+        return (admin.tls() == null || admin.takesPlainText() ? "http " : "https ") + admin.port() + "\n";
     }
 
     private static String isReadOnly(ServerFacts server) {

@@ -606,10 +606,10 @@ public final class ServerConfig {
         return (Boolean) values.get(Setting.TRUST_EMPTY_SNAPSHOT);
     }
 
-    /** True when the four-letter word {@code word} may be answered. {@code srvr} always may. */
+    /** True when the four-letter word {@code word} may be answered. {@code srvr} and {@code admn} always may. */
     public boolean fourLetterWordEnabled(String word) {
         List<String> list = texts(Setting.FOUR_LETTER_WORDS);
-        return word.equals("srvr") || list.contains("*") || list.contains(word);
+        return word.equals("srvr") || word.equals("admn") || list.contains("*") || list.contains(word);
     }
 
     /** Whether the admin server gives out the whole state. */

@@ -279,7 +279,7 @@ public enum Setting {
         RESTART, "Lifetime (ms) of a container that never had a child; 0 is unlimited"),
 
     FOUR_LETTER_WORDS(OPERATORS, "4lw.commands.whitelist", text("comma-separated, or *"), "srvr", AT_ONCE,
-        "Four-letter words to answer besides `srvr`, without a password"),
+        "Four-letter words to answer besides `srvr` and `admn`, without a password"),
     AUDIT_ENABLED(OPERATORS, "audit.enable", isTrue(), "false", RESTART, "Write the [audit log](security.md#audit-log)"),
     TOP_SAMPLES(OPERATORS, "topSamplesPerSecond", number(0, 1_000_000), "1000", AT_ONCE,
         "Approximate sampling rate for the [busiest clients and paths](monitoring.md#busiest-clients-and-paths). 0: off"),

@@ -31,7 +31,7 @@ public final class SnapshotSource {
 
     private final HttpClient http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(10)).build();
     private final String server;
-    private final String url;
+    private final Locator locator;
     private final String credentials;
     private final Duration timeout;
 
@@ -69,6 +69,11 @@ public final class SnapshotSource {
         T at(SnapshotSource server) throws IOException, InterruptedException;
     }
 
+    /** Finds the admin server's {@code http[s]://HOST:PORT}, on any thread. */
+    public interface Locator {
+        String url() throws IOException;
+    }
+
     /** As the user of the environment variable {@code ZK_AUTH}. */
     SnapshotSource(String server) {
         this(server, System.getenv("ZK_AUTH"), Duration.ofSeconds(DEFAULT_TIMEOUT_SECONDS));
@@ -80,8 +85,13 @@ public final class SnapshotSource {
      * @param timeout how long the server may send nothing: a machine that has lost its power ends no connection
      */
     public SnapshotSource(String server, String credentials, Duration timeout) {
+        this(server, () -> server.contains("://") ? server : "http://" + server, credentials, timeout);
+    }
+
+    /** The same, for a server whose URL is looked up before each request. {@code server} is its name in messages. */
+    public SnapshotSource(String server, Locator locator, String credentials, Duration timeout) {
         this.server = server;
-        this.url = server.contains("://") ? server : "http://" + server;
+        this.locator = locator;
         this.credentials = credentials == null ? ANYBODY : credentials;
         this.timeout = timeout;
     }
@@ -117,7 +127,7 @@ public final class SnapshotSource {
     /** The same with a timeout of at most {@code patience}. */
     HttpResponse<InputStream> ask(String parameters, Duration patience) throws IOException, InterruptedException {
         Duration limit = patience.compareTo(timeout) < 0 ? patience : timeout;
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/commands/snapshot?" + parameters))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(locator.url() + "/commands/snapshot?" + parameters))
                 .header("Authorization", "digest " + credentials).timeout(limit).build();
         try {
             return accepted(http.send(request, head -> new TimedBody(limit)));

@@ -44,11 +44,11 @@ public final class Discovery {
                 .forEach(seed -> probes.put(seed.reached().key(), CompletableFuture.completedFuture(seed)));
     }
 
-    /** Starts from client ports, each {@code HOST:PORT}. */
+    /** Starts from client ports or admin ports, each {@code HOST:PORT}. */
     public static StatusReport fromAddresses(List<String> addresses, Consumer<String> warnings) throws ConfigException {
         List<Endpoint> endpoints = new ArrayList<>();
         for (String address : addresses) {
-            endpoints.add(Endpoint.parse(address));
+            endpoints.add(Endpoint.parse(address.replaceFirst("^http://([^/]*)/?$", "$1")));
         }
         Discovery discovery = new Discovery(endpoints, warnings);
         return discovery.warnOfUnchecked(
@@ -59,6 +59,20 @@ public final class Discovery {
     public static StatusReport fromFile(Properties settings, Consumer<String> warnings) throws ConfigException {
         Endpoint own = ServerList.ownPort(settings);
         ServerList file = ServerList.of(settings, own);
+        Discovery discovery = new Discovery(clientPorts(file, own), warnings);
+        return discovery.warnOfUnchecked(discovery.checkAgainst(file));
+    }
+
+    /** The addresses at which {@link #fromFile} starts. */
+    public static List<String> clientAddresses(Properties settings) throws ConfigException {
+        Endpoint own = ServerList.ownPort(settings);
+        return clientPorts(ServerList.of(settings, own), own).stream()
+                .map(Endpoint::address)
+                .distinct()
+                .toList();
+    }
+
+    private static List<Endpoint> clientPorts(ServerList file, @Nullable Endpoint own) throws ConfigException {
         List<Endpoint> endpoints = file.servers().isEmpty()
                 ? Stream.ofNullable(own).toList()
                 : file.servers().stream()
@@ -67,8 +81,7 @@ public final class Discovery {
         if (endpoints.isEmpty()) {
             throw new ConfigException("the configuration has no client port; set clientPort, or give HOST:PORT");
         }
-        Discovery discovery = new Discovery(endpoints, warnings);
-        return discovery.warnOfUnchecked(discovery.checkAgainst(file));
+        return endpoints;
     }
 
     private StatusReport checkAgainst(ServerList file) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.server.config.ConfigException;
 
 /**
- * A client port.
+ * A port of a server: its client port, unless the name says otherwise.
  *
  * @param host without the brackets of an IPv6 address
  */

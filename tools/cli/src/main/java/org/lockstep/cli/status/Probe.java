@@ -50,6 +50,9 @@ public final class Probe {
         String reason = "it closed the connection";
         try {
             String response = endpoint.send("srvr");
+            if (response.startsWith("HTTP/")) {
+                return srvrByAdminPort(endpoint);
+            }
             if (!response.isBlank()) {
                 return new ServerStatus(endpoint, response);
             }
@@ -63,10 +66,22 @@ public final class Probe {
         if (!endpoint.tls()) {
             return srvr(endpoint.withTls());
         }
+        if (Ports.kindOf(endpoint.address()) == Ports.Kind.ADMIN) {
+            return srvrByAdminPort(new Endpoint(endpoint.host(), endpoint.port(), false));
+        }
         return new ServerStatus(endpoint, "")
                 .unchecked("the TLS connection to " + endpoint.address() + " failed (" + reason
                         + "); check that it is a client port, and set the zookeeper.ssl.* properties in"
                         + " CLIENT_JVMFLAGS (see docs/security.md)");
+    }
+
+    private static ServerStatus srvrByAdminPort(Endpoint admin) {
+        try {
+            Endpoint client = Ports.clientPortOf(admin);
+            return new ServerStatus(client, client.send("srvr"));
+        } catch (IOException e) {
+            return new ServerStatus(admin, "").unchecked(IoErrors.reason(e));
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package org.lockstep.cli.status;
 
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -74,6 +75,29 @@ record ServerStatus(
             return mode;
         }
         return responded() ? "not serving" : isUnchecked() ? "unchecked" : "down";
+    }
+
+    /** The role, or the mode of a server that reports none. A role that normally serves must not hide an outage. */
+    String shownRole() {
+        return role().map(RoleReport::role)
+                .filter(role -> isServing() || role.equals("waiting") || role.equals("catching up"))
+                .orElse(mode());
+    }
+
+    /** The least, average and greatest latency in milliseconds, as the server gave them; empty if it did not. */
+    Latency latency() {
+        String[] parts = (field("Latency min/avg/max") + "//").split("/", -1);
+        return new Latency(parts[0], parts[1], parts[2]);
+    }
+
+    record Latency(String min, String average, String max) {
+        String roundedAverage() {
+            try {
+                return String.format(Locale.ROOT, "%.1f", Double.parseDouble(average));
+            } catch (NumberFormatException e) {
+                return average;
+            }
+        }
     }
 
     Optional<RoleReport> role() {

@@ -17,13 +17,9 @@ import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.ServerIds;
 import org.lockstep.server.http.RestartAdvice;
 
-/** The state of all servers at one moment, as a table or as JSON. Scripts depend on both layouts. */
+/** The state of all servers at one moment, in three layouts. Scripts depend on {@link #table} and {@link #json}. */
 @NullMarked
 public final class StatusReport {
-    /** The least width of each column. A negative one aligns the column on the left, as in a format string. */
-    private static final int[] WIDTHS = {-3, -24, -12, -12, 8, 8, -14, -1};
-
-    private static final String LATENCY = "Latency min/avg/max";
     private static final Pattern JSON_LITERAL = Pattern.compile("-?[0-9]+(\\.[0-9]+)?|true|false");
 
     private final List<ServerStatus> servers;
@@ -127,20 +123,15 @@ public final class StatusReport {
     }
 
     public List<String> table() {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("id", "address", "mode", "zxid", "clients", "waiting", "latency ms", "view"));
-        for (ServerStatus server : servers) {
-            rows.add(List.of(
-                    Objects.toString(server.id(), "-"),
-                    server.endpoint() == null ? "-" : server.address(),
-                    server.mode(),
-                    server.field("Zxid"),
-                    server.field("Connections"),
-                    server.field("Outstanding"),
-                    server.field(LATENCY),
-                    server.field("View")));
-        }
-        List<String> lines = new ArrayList<>(align(rows));
+        return withNotes(StatusTable.MODES);
+    }
+
+    public List<String> roleTable() {
+        return withNotes(StatusTable.ROLES);
+    }
+
+    private List<String> withNotes(StatusTable table) {
+        List<String> lines = new ArrayList<>(table.lines(servers));
         if (servers.stream().anyMatch(server -> server.field("Disk").startsWith("nearly full"))) {
             lines.add("A disk is nearly full: writes that add data are refused. Free some space, or delete znodes.");
         }
@@ -229,20 +220,6 @@ public final class StatusReport {
                 .distinct();
     }
 
-    private static List<String> align(List<List<String>> rows) {
-        StringBuilder format = new StringBuilder();
-        for (int column = 0; column < WIDTHS.length; column++) {
-            int width = Math.abs(WIDTHS[column]);
-            for (List<String> row : rows) {
-                width = Math.max(width, row.get(column).length());
-            }
-            format.append('%').append(Integer.signum(WIDTHS[column]) * width).append("s ");
-        }
-        return rows.stream()
-                .map(row -> format.toString().formatted(row.toArray()).stripTrailing())
-                .toList();
-    }
-
     public List<String> json() {
         List<String> lines = new ArrayList<>(List.of("{\"servers\": ["));
         for (int i = 0; i < servers.size(); i++) {
@@ -261,7 +238,6 @@ public final class StatusReport {
     }
 
     private String json(ServerStatus server) {
-        String[] latency = (server.field(LATENCY) + "//").split("/", -1);
         String always = String.join(
                 ", ",
                 member("id", server.id()),
@@ -270,8 +246,8 @@ public final class StatusReport {
                 member("zxid", server.field("Zxid")),
                 member("connections", server.field("Connections")),
                 member("outstanding", server.field("Outstanding")),
-                member("latency_avg", latency[1]),
-                member("latency_max", latency[2]),
+                member("latency_avg", server.latency().average()),
+                member("latency_max", server.latency().max()),
                 member("znodes", server.field("Node count")),
                 member("view", server.field("View")));
         Long id = server.id();

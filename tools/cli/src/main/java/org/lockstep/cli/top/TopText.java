@@ -27,10 +27,13 @@ public final class TopText {
     private static final String GAP = "  ";
     private static final double BYTES_PER_GB = 1e9;
 
+    private static final Column STATE = new Column("state", -12, server -> text(server, "state"));
+    private static final Column ROLE =
+            new Column("role", -12, server -> text(server, "state").replaceFirst("^(leader|follower)$", "member"));
     private static final List<Column> COLUMNS = List.of(
             new Column("id", -3, server -> text(server, "id")),
             new Column("host", -22, server -> text(server, "host")),
-            new Column("state", -12, server -> text(server, "state")),
+            STATE,
             new Column("restart?", -8, server -> text(metric(server, "restart"), "answer")),
             new Column("reads/s", 8, server -> rate(metric(server, "reads"))),
             new Column("writes/s", 8, server -> rate(metric(server, "writes"))),
@@ -43,6 +46,7 @@ public final class TopText {
                     "free disk", 9, server -> gigabytes(map(server, "figures").get("disk_free_bytes"))));
 
     private final Map<?, ?> response;
+    private final List<Column> layout;
 
     /** A negative {@code width} aligns the column on the left, as in a format string. */
     private record Column(String title, int width, Function<Map<?, ?>, String> value) {
@@ -54,8 +58,12 @@ public final class TopText {
         }
     }
 
-    public TopText(Map<?, ?> response) {
+    /** @param roles whether to show roles in place of ZooKeeper's modes, which scripts expect */
+    public TopText(Map<?, ?> response, boolean roles) {
         this.response = response;
+        layout = COLUMNS.stream()
+                .map(column -> roles && column.equals(STATE) ? ROLE : column)
+                .toList();
     }
 
     /** The lines for a screen of this size. The rankings get shorter when there are few rows. */
@@ -102,12 +110,12 @@ public final class TopText {
     private List<String> servers(int width) {
         List<Map<?, ?>> servers = list(response, "servers");
         List<String> wide = sideBySide(
-                COLUMNS.stream().map(column -> column.cells(servers, false)).toList(), " ");
+                layout.stream().map(column -> column.cells(servers, false)).toList(), " ");
         if (widest(wide) <= width) {
             return wide;
         }
         List<List<String>> columns =
-                COLUMNS.stream().map(column -> column.cells(servers, true)).toList();
+                layout.stream().map(column -> column.cells(servers, true)).toList();
         return wrap(columns.subList(0, 1), columns.subList(1, columns.size()), width);
     }
 

@@ -85,6 +85,29 @@ class StatusReportTest {
     }
 
     @Test
+    void peopleSeeRolesAndLatenciesWithAUnit() throws Exception {
+        String busy = LEADER + "Role: member\nLatency min/avg/max: 0/5.9952/241\n";
+        StatusReport report = report(THREE, busy, FOLLOWER + "Role: standby\n", "Role: waiting\n");
+        assertEquals(
+                List.of("1 a:2181 member 6.0 ms 241 ms", "2 b:2181 standby", "3 c:2181 waiting"), roleRows(report));
+        assertTrue(report.table().get(1).endsWith(" 0/6.0/241"));
+        assertTrue(report.json().get(1).contains("\"latency_avg\": 5.9952,"));
+    }
+
+    @Test
+    void theModeIsShownForZooKeeperAndForAMemberThatCannotServe() throws Exception {
+        assertEquals(
+                List.of("1 a:2181 leader", "2 b:2181 not serving", "3 c:2181 down"),
+                roleRows(report(THREE, LEADER, "Role: member\nCause: no write can commit\n", DOWN)));
+    }
+
+    private static List<String> roleRows(StatusReport report) {
+        return report.roleTable().subList(1, 4).stream()
+                .map(row -> row.replaceAll(" +", " "))
+                .toList();
+    }
+
+    @Test
     void aWrongClockIsNamed() throws Exception {
         String skew = "120.0 s behind the ensemble's time";
         StatusReport report = report(THREE, LEADER, FOLLOWER + "Clock: " + skew + "\n", FOLLOWER);

@@ -15,14 +15,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The layout of top on wide and narrow screens. */
 class TopTextTest {
     private static final int UNLIMITED = Integer.MAX_VALUE;
-    private static final TopText TEXT = new TopText(Map.of(
-            "servers", List.of(server(1), server(2), server(3)),
-            "top",
-                    Map.of(
-                            "paths", ranking("path", "/app/\033[2J"),
-                            "addresses", ranking("address", "192.168.100.20"),
-                            "sessions", ranking("session", "0x10000a1b2c3d000"),
-                            "operations", ranking("operation", "getChildren"))));
+    private static final TopText TEXT = new TopText(
+            Map.of(
+                    "servers", List.of(server(1), server(2), server(3)),
+                    "top",
+                            Map.of(
+                                    "paths", ranking("path", "/app/\033[2J"),
+                                    "addresses", ranking("address", "192.168.100.20"),
+                                    "sessions", ranking("session", "0x10000a1b2c3d000"),
+                                    "operations", ranking("operation", "getChildren"))),
+            false);
 
     private static Map<String, Object> server(int id) {
         Map<String, Object> metrics = Map.of(
@@ -44,13 +46,21 @@ class TopTextTest {
 
     @Test
     void serversThatCannotBeSeenAreExplained() {
-        TopText partial = new TopText(Map.of("servers", List.of(server(1), Map.of("id", 2, "state", "unknown"))));
+        TopText partial =
+                new TopText(Map.of("servers", List.of(server(1), Map.of("id", 2, "state", "unknown"))), false);
         assertTrue(partial.lines(UNLIMITED, UNLIMITED).get(3).contains("cannot see all others"));
     }
 
     private static Set<String> words(List<String> lines) {
         return new HashSet<>(
                 List.of(String.join(" ", lines).replace("req/s", "requests/s").split(" +")));
+    }
+
+    @Test
+    void peopleSeeRoles() {
+        List<String> lines = new TopText(Map.of("servers", List.of(server(1))), true).lines(UNLIMITED, UNLIMITED);
+        assertEquals("role", lines.get(0).split(" +")[2]);
+        assertEquals("member", lines.get(1).split(" +")[2]);
     }
 
     @Test
@@ -68,12 +78,15 @@ class TopTextTest {
     @Test
     void longNamesAndAddressesWidenTheirColumns() {
         String pod = "zk-lockstep-0.zk-lockstep-servers.some-namespace.svc.cluster.local";
-        List<String> lines = new TopText(Map.of(
-                        "servers", List.of(Map.of("id", 1, "host", pod, "state", "follower"), server(2)),
-                        "top",
-                                Map.of(
-                                        "addresses", ranking("address", "2001:db8:1234:5678:9abc:def0:1234:567"),
-                                        "sessions", ranking("session", "0x10000a1b2c3d000"))))
+        List<String> lines = new TopText(
+                        Map.of(
+                                "servers", List.of(Map.of("id", 1, "host", pod, "state", "follower"), server(2)),
+                                "top",
+                                        Map.of(
+                                                "addresses",
+                                                        ranking("address", "2001:db8:1234:5678:9abc:def0:1234:567"),
+                                                "sessions", ranking("session", "0x10000a1b2c3d000"))),
+                        false)
                 .lines(UNLIMITED, UNLIMITED);
         assertEquals(lines.get(0).indexOf("state"), lines.get(1).indexOf("follower"));
         assertEquals(lines.get(0).indexOf("state"), lines.get(2).indexOf("follower"));

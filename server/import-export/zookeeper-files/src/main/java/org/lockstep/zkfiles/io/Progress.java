@@ -14,6 +14,7 @@ public final class Progress {
     private long total = 1;
     private long done;
     private int shown;
+    private int unfinishedWidth;
 
     private Progress(Consumer<String> out, int stepPercent) {
         this.out = out;
@@ -53,8 +54,17 @@ public final class Progress {
         if (percent >= shown + stepPercent) {
             shown = percent - percent % stepPercent;
             int full = percent * WIDTH / PERCENT;
-            out.accept("[" + "#".repeat(full) + " ".repeat(WIDTH - full) + "] " + percent + " % " + doing
-                    + (stepPercent == 1 && percent == PERCENT ? System.lineSeparator() : ""));
+            String bar = "[" + "#".repeat(full) + " ".repeat(WIDTH - full) + "] " + percent + " % " + doing;
+            unfinishedWidth = stepPercent == 1 && percent < PERCENT ? bar.length() : 0;
+            out.accept(bar + (stepPercent == 1 && percent == PERCENT ? System.lineSeparator() : ""));
+        }
+    }
+
+    /** Erases an unfinished bar from the terminal, so that a line can be printed there. The next step draws it again. */
+    public void erase() {
+        if (unfinishedWidth > 0) {
+            out.accept(" ".repeat(unfinishedWidth) + "\r");
+            unfinishedWidth = 0;
         }
     }
 

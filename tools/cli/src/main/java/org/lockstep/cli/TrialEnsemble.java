@@ -1,0 +1,43 @@
+package org.lockstep.cli;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.server.doctor.RunningServer;
+
+/** The ensemble in the default directory of zkEnsemble.sh. Commands use it while it runs, unless there is a zoo.cfg. */
+@NullMarked
+public final class TrialEnsemble {
+    private static final int SERVERS_MAX = 9;
+
+    private TrialEnsemble() {}
+
+    /** For {@code lockstep cli}: prints the connect string, or nothing if the trial ensemble is not to be used. */
+    public static void main(String[] arguments) {
+        try {
+            configFile(Target.defaultDirectory()).map(Target::connectString).ifPresent(System.out::println);
+        } catch (CommandFailure e) {
+            System.err.println("lockstep cli: " + e.getMessage());
+            System.exit(1);
+        }
+    }
+
+    /** The zoo.cfg of its first running server; empty if the trial ensemble is not to be used. */
+    static Optional<Path> configFile(Path configDirectory) {
+        if (!Target.file(null, configDirectory).endsWith("zoo_sample.cfg")) {
+            return Optional.empty();
+        }
+        Path ensemble = configDirectory.toAbsolutePath().normalize().resolveSibling("ensemble-data");
+        return IntStream.rangeClosed(1, SERVERS_MAX)
+                .mapToObj(id -> ensemble.resolve(Integer.toString(id)))
+                .filter(server -> isRunning(server.resolve("data/zookeeper_server.pid")))
+                .map(server -> server.resolve("zoo.cfg"))
+                .findFirst();
+    }
+
+    private static boolean isRunning(Path pidFile) {
+        long pid = RunningServer.pidIn(pidFile);
+        return pid != 0 && ProcessHandle.of(pid).isPresent();
+    }
+}
