@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,11 +18,21 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Keeps docs/troubleshooting.md in step with the server's messages and exit codes. */
+/** Keeps docs/troubleshooting.md in step with the server's messages, exit codes and alerts. */
 class TroubleshootingPageTest {
     private static final Path ROOT = Path.of("../..");
-    private static final List<String> MODULES =
-            List.of("server", "state/store", "state/data-files", "log", "ensemble", "rdma", "wire-compat", "metrics");
+    private static final List<String> MODULES = List.of(
+            "server",
+            "state/store",
+            "state/data-files",
+            "log",
+            "ensemble",
+            "rdma",
+            "wire-compat",
+            "metrics",
+            "tools/cli");
+    private static final Pattern COMMAND =
+            Pattern.compile("(lockstep|zkCli.sh|curl|journalctl|kubectl|iostat|df|du|ulimit|chronyc) .*");
     private static final Pattern CODE_SPAN = Pattern.compile("`([^`]+)`");
     private static final Pattern STRING_LITERAL = Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"");
     private static final Pattern LITERAL_CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
@@ -69,6 +80,47 @@ class TroubleshootingPageTest {
         for (ExitCode code : ExitCode.values()) {
             assertTrue(code == ExitCode.OK || listed.contains(String.valueOf(code.value())), code + " is not listed");
         }
+    }
+
+    @Test
+    void everyMessageInTheRunbookOccursInTheSource() {
+        List<String> messages = runbook()
+                .flatMap(line -> CODE_SPAN.matcher(line).results())
+                .map(span -> span.group(1))
+                .filter(text -> text.contains(" ") && !COMMAND.matcher(text).matches())
+                .toList();
+
+        assertFalse(messages.isEmpty());
+        assertEquals(
+                List.of(),
+                messages.stream().filter(message -> !occursInSource(message)).toList());
+    }
+
+    @Test
+    void everyAlertHasADescriptionAndLinksToAnEntryOfTheRunbook() throws IOException {
+        List<String> links = runbook()
+                .filter(line -> line.startsWith("### "))
+                .map(line -> line.substring("### ".length()).toLowerCase(Locale.ROOT))
+                .map(title -> "runbook: docs/troubleshooting.md#" + title.replace(' ', '-'))
+                .toList();
+        String rules = Files.readString(ROOT.resolve("conf/alerts.yml"));
+        List<String> alerts = Arrays.stream(rules.split("- alert: ")).skip(1).toList();
+
+        assertFalse(alerts.isEmpty());
+        for (String alert : alerts) {
+            List<String> lines = alert.lines().map(String::strip).toList();
+            String name = lines.get(0);
+            assertTrue(
+                    lines.stream().anyMatch(line -> line.matches("description: \".+\"")), name + " has no description");
+            assertTrue(lines.stream().anyMatch(links::contains), name + " needs one of " + links);
+        }
+    }
+
+    private static Stream<String> runbook() {
+        return page.stream()
+                .dropWhile(line -> !line.equals("## Runbook"))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("## "));
     }
 
     private static String literalsOf(String source) {
