@@ -91,17 +91,15 @@ class SettingsFilesTest {
         | An ephemeral, container or TTL node | 90 plus the path |
 
         The limit for one connection counts its watches as if it shared no path.
-        Below feature level 6, even a [very large session](compatibility.md#very-large-sessions) ends in one step, which takes several times its memory.
-        Its limit then counts about 100 bytes more for each ephemeral, and is 9% of the heap unless you set `ephemeralBytes`.
 
         A create beyond a limit fails with BADARGUMENTS. A watch beyond a limit closes its connection, because Curator's caches would ignore an error.
         The client retries, possibly at another server, and [expires](compatibility.md#clients-that-are-refused-repeatedly) if it is refused for a whole session timeout.
-        Watches that a client restores after reconnecting may use half of the reserved sixteenth, and those that replace fired ones three quarters.
         A server also closes the connections with the most watches if ephemerals
         that other servers have admitted need their memory.
 
-        No client loses its watches to make room for another's, so leaked watches stay until their client disconnects. The reserve keeps locks and latches working meanwhile.
-        With a 1000 MB heap it has about 23 MB, and a connection may take a 64th of what is left: 360 kB at first, and 90 kB once restored and replaced watches have taken their part.
+        No client loses its watches to make room for another's, so leaked watches stay until their client disconnects. The last sixteenth of the budget is a reserve, which keeps locks and latches working meanwhile.
+        Watches that a client restores after reconnecting may use half of the reserve. Watches that replace fired ones may use three quarters.
+        With a 1000 MB heap the reserve has about 23 MB, and a connection may take a 64th of what is left: 360 kB at first, and 90 kB once restored and replaced watches have taken their part.
         A connection that needs less is refused only if many equally small ones, or ephemerals, have used up the rest.
 
         ## Built-in limits
