@@ -391,6 +391,9 @@ tar -xzf "$DIST"/target/lockstep-*.tar.gz
 INSTALLATION=$(echo "$PWD"/lockstep-*)
 CLIENT_CLASSPATH="$DIST/target/test-classes:$INSTALLATION/lib/*:$INSTALLATION/lib/cli/*"
 
+# With the default weight, the whole node would compete as one process, and its pods would starve beside other load.
+echo 10240 | tee /sys/fs/cgroup/cpu*/cpu.shares >/dev/null
+
 trap save_logs EXIT
 say start Kubernetes
 start_kubernetes "${IMAGE:?}" ${LAST_IMAGE:+"$LAST_IMAGE"}
