@@ -10,6 +10,7 @@ import org.lockstep.directory.DataDirectory;
 import org.lockstep.directory.Founding;
 import org.lockstep.directory.MissingVolume;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.files.DirectoryLock;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
@@ -143,8 +144,16 @@ final class ZooKeeperTakeover {
         }
         try (LegacyTalk talk = new LegacyTalk(ensemble, own, agreed ? note.servers() : null, level,
                 (all, allowed) -> new TakeoverNote(newestFile, all, allowed, false).write(dataDir))) {
-            Legacies all = talk.agree();
+            Legacies all = awaitOthers(talk);
             make(data, all, talk.featureLevel());
+        }
+    }
+
+    /** The wait has no limit, and doctor and the scripts recognize a running server by its lock. */
+    private Legacies awaitOthers(LegacyTalk talk) throws IOException, StartException {
+        DirectoryLock lock = new DirectoryLock(dataDir, dataDir);
+        try (lock) {
+            return talk.agree();
         }
     }
 

@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,6 +77,34 @@ class DoctorTest {
         assertTrue(healthy);
         Files.createFile(data.resolve("version-2/snapshot.900000000"));
         assertSays(examine(), "FAIL +version-2 .* run lockstep restore .*");
+    }
+
+    @Test
+    void aServerThatWaitsToTakeOverIsRecognizedAndToldToKeepItsFiles() throws Exception {
+        Path data = directory.resolve("data");
+        start("source").close();
+        Exporter.write(directory.resolve("source"), directory.resolve("source"), data, Progress.silent());
+        Files.writeString(data.resolve("myid"), "1");
+        String[] servers = {"server.1=127.0.0.1:" + FreePorts.next() + ":1", "server.2=127.0.0.1:" + FreePorts.next() + ":1"};
+        assertSays(examine(servers), "warn +version-2 .* keep those files.*");
+        assertTrue(healthy);
+
+        ServerConfig config = ServerConfig.load(directory.resolve("zoo.cfg"));
+        Thread server = new Thread(new FutureTask<>(() -> LockstepServer.start(config)));
+        server.start();
+        try {
+            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            while (!RunningServer.isUsing(data)) {
+                assertTrue(server.isAlive() && System.nanoTime() < deadline, "the server has not locked its directory");
+                Thread.sleep(20);
+            }
+            String text = examine(servers);
+            assertSays(text, "ok +ports +quorum port .* is in use by this server");
+            assertSays(text, "FAIL +role .* has not taken over ZooKeeper's data yet.*");
+        } finally {
+            server.interrupt();
+            server.join();
+        }
     }
 
     @Test
