@@ -130,7 +130,7 @@ class ZooKeeperTakeoverTest {
         Path log = addLog(dataDir);
         Path logs = Files.createDirectories(directory.resolve("data-log/version-2"));
         StartException why = assertThrows(StartException.class, () -> start(dataDir).close());
-        assertTrue(why.getMessage().contains(log + " is newer than any transaction log in"), why.getMessage());
+        assertTrue(why.getMessage().contains(log + " is missing from"), why.getMessage());
         Files.move(log, logs.resolve(log.getFileName()));
         start(dataDir).close();
     }
@@ -145,6 +145,24 @@ class ZooKeeperTakeoverTest {
         assertTrue(why.getMessage().contains(log + " differs from " + copy), why.getMessage());
         Files.write(log, Files.readAllBytes(copy));
         start(dataDir).close();
+    }
+
+    /** The next log begins an epoch, so no gap in the zxids would reveal the loss. */
+    @Test
+    void aMissingOlderLogIsNoticed() throws Exception {
+        Path older = addLog(dataDir);
+        Path logs = Files.createDirectories(directory.resolve("data-log/version-2"));
+        Files.createFile(logs.resolve("log." + Long.toHexString(zxid + (1L << 32) + 1)));
+        StartException why = assertThrows(StartException.class, () -> start(dataDir).close());
+        assertTrue(why.getMessage().contains(older + " is missing from"), why.getMessage());
+    }
+
+    @Test
+    void aLogThatTheSnapshotCoversMayStayBehind() throws Exception {
+        Files.createFile(dataDir.resolve("version-2/log.1"));
+        addLog(directory.resolve("data-log"));
+        start(dataDir).close();
+        assertTrue(Files.exists(dataDir.resolve("lockstep-3/state.manifest")));
     }
 
     @Test

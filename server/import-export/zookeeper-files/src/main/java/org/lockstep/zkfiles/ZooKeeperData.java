@@ -81,7 +81,6 @@ public final class ZooKeeperData implements AutoCloseable {
      */
     public static ZooKeeperData read(Path dataDir, Path dataLogDir, boolean trustEmpty, Path scratch, Progress progress) {
         ZooKeeperFiles files = ZooKeeperFiles.in(dataDir, dataLogDir);
-        files.requireNoLogsLeftOut(dataLogDir);
         if (files.isEmpty()) {
             throw new ZooKeeperDataException(dataDir + " contains no ZooKeeper snapshots or transaction logs in version-2; use"
                     + " the dataDir from ZooKeeper's zoo.cfg");
@@ -89,6 +88,7 @@ public final class ZooKeeperData implements AutoCloseable {
         ZooKeeperData data = new ZooKeeperData(files, scratch, progress);
         try {
             data.loadSnapshot(trustEmpty);
+            files.requireNoLogsLeftOut(dataLogDir, data.lastZxid);
             data.replay();
             data.tree.finish();
             return data;

@@ -81,17 +81,19 @@ public record ZooKeeperFiles(Path dataDir, List<Named> snapshots, List<Named> lo
     }
 
     /** If ZooKeeper ran without this {@code dataLogDir}, its last writes are beside the snapshots. It refuses such a start too. */
-    void requireNoLogsLeftOut(Path dataLogDir) {
+    void requireNoLogsLeftOut(Path dataLogDir, long snapshotZxid) {
         for (Named stray : in(dataDir, dataDir).logs()) {
-            if (logs.stream().allMatch(log -> log.zxid() < stray.zxid())) {
-                throw new ZooKeeperDataException(stray.file() + " is newer than any transaction log in " + dataLogDir
-                        + ", so its writes would be lost; nothing was changed. Move the logs to " + dataLogDir.resolve(VERSION_2)
-                        + ", or leave out dataLogDir (for an import: --log-dir)");
+            if (logs.stream().anyMatch(log -> stray.zxid() < log.zxid() && log.zxid() <= snapshotZxid + 1)) {
+                continue; // the snapshot has all of its writes
             }
-            Named newest = logs.get(logs.size() - 1);
-            if (newest.zxid() == stray.zxid() && differ(stray.file(), newest.file())) {
-                throw new ZooKeeperDataException(stray.file() + " differs from " + newest.file() + ", so one of them lacks writes;"
-                        + " nothing was changed. Put the one that ZooKeeper wrote last into " + newest.file().getParent()
+            // Not only the newest log counts: the replay cannot notice that the end of an epoch is missing.
+            Named copy = logs.stream().filter(log -> log.file().endsWith(stray.file().getFileName())).findAny().orElseThrow(
+                    () -> new ZooKeeperDataException(stray.file() + " is missing from " + dataLogDir
+                            + ", so its writes would be lost; nothing was changed. Move the logs to " + dataLogDir.resolve(VERSION_2)
+                            + ", or leave out dataLogDir (for an import: --log-dir)"));
+            if (differ(stray.file(), copy.file())) {
+                throw new ZooKeeperDataException(stray.file() + " differs from " + copy.file() + ", so one of them lacks writes;"
+                        + " nothing was changed. Put the one that ZooKeeper wrote last into " + copy.file().getParent()
                         + ", and move the other out of both directories");
             }
         }
