@@ -5,6 +5,8 @@ readonly TIMEOUT_EXIT_CODE=75
 readonly ANSWER_SECONDS=30
 readonly WARM_UP_SECONDS=120
 readonly FROZEN_TENTHS=50
+# The least that a new process uses before the old one exits.
+readonly SUCCESSOR_MIB=96
 
 # Sets WHEN_SAFE, KEEP_CLIENTS and TIMEOUT from restart's arguments, and OTHER_ARGUMENTS to the rest.
 parse_restart_options() {
@@ -43,7 +45,11 @@ restart() {
         ! $WHEN_SAFE || { request_turn && await_turn; }
         while $KEEP_CLIENTS; do
             echo -n "Handing clients over ... "
-            if [[ -n $UNIT ]]; then hand_over_in_unit; else hand_over_in_background; fi
+            if [[ -n $UNIT ]]; then
+                check_memory "/proc/$OLD_PID" "/proc/$OLD_PID" && hand_over_in_unit
+            else
+                check_memory "/proc/$OLD_PID" /proc/$$ && hand_over_in_background
+            fi
             report_handover && return
             [[ $RESULT != postponed ]] || check_timeout
             # The attempt has taken a while, and another server may have failed meanwhile.
@@ -152,6 +158,19 @@ await_turn() {
 # Exits if the time for --when-safe is up. $1 is what the restart has been waiting for, if that is known.
 check_timeout() {
     ((SECONDS - REQUESTED_AT <= TIMEOUT)) || die "$TIMEOUT_EXIT_CODE" "Not restarted: no turn within $TIMEOUT s.${1:+ $1}"
+}
+
+# check_memory OLD_PROCESS_DIRECTORY PARENT_DIRECTORY: sets RESULT and DETAIL and fails, if a new process in the parent's cgroup
+# would not fit beside the old one. The kernel would then kill the larger of the two, which is the one that serves.
+check_memory() {
+    local limit used
+    limit=$(memory_limit_bytes "$1")
+    [[ -n $limit && $(<"$1/cgroup") == "$(<"$2/cgroup")" ]] || return 0
+    limit=$((limit >> 20)) used=$(awk '$1 == "RssAnon:" { print int($2 / 1024) }' "$1/status")
+    ((used + SUCCESSOR_MIB > limit)) || return 0
+    RESULT=unsupported
+    DETAIL="the server uses $used of $limit MiB, and a second process needs $SUCCESSOR_MIB MiB or more; raise the memory limit"
+    return 1
 }
 
 # Prints RESULT and DETAIL of a handover. Returns 1 if another attempt or an ordinary restart must follow.

@@ -89,6 +89,20 @@ class LimitFlagsTest {
         assertEquals(expected.replace("EARLY", COLLECT_EARLY), flags.replaceFirst(" ?-Dlockstep.*", ""));
     }
 
+    @Test
+    void aHandoverNeedsMemoryOnlyInASharedCgroup() throws Exception {
+        write("cgroup", "0::/");
+        write("elsewhere/cgroup", "0::/other");
+        write("mountinfo", mount("/", "fs", "cgroup2 cgroup rw"));
+        write("fs/memory.max", Integer.toString(384 << 20));
+        String check = ". ./restart.bash; check_memory \"$1\" \"$1/%s\" && echo fits || echo \"$RESULT\"";
+        write("status", "RssAnon: " + (276 << 10) + " kB");
+        assertEquals("fits", bash("", check.formatted(".")));
+        write("status", "RssAnon: " + (321 << 10) + " kB");
+        assertEquals("unsupported", bash("", check.formatted(".")));
+        assertEquals("fits", bash("", check.formatted("elsewhere")));
+    }
+
     private String limits() throws Exception {
         return bash("", "echo \"$(cpu_limit_millicores \"$1\");$(memory_limit_bytes \"$1\")\"");
     }
