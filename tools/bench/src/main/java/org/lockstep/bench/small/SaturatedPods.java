@@ -38,17 +38,16 @@ public final class SaturatedPods {
         tree.growTo(ZNODES);
     }
 
-    /** Fails if a server is killed. */
     public static void measure(Contender contender) throws IOException {
         for (Pod pod : contender.plan().selected(Pod.values())) {
             try (Resources resources = new Resources()) {
                 SaturatedPods run = new SaturatedPods(contender, pod, start(contender, pod, resources));
                 if (pod == Pod.BITNAMI) {
-                    run.measureMemory();
+                    run.measureSurvival();
                 } else {
                     run.saturate(Phase.POD_RUN_IN);
+                    run.measureThroughput();
                 }
-                run.measureThroughput();
             }
             contender.runner().clearDirectory();
         }
@@ -70,11 +69,25 @@ public final class SaturatedPods {
         return ensemble;
     }
 
-    private void measureMemory() throws IOException {
-        saturate(Phase.POD_RUN_IN);
-        contender.add(label + "private memory after the run-in", "MiB", privateMebibytes());
-        saturate(Phase.POD_SOAK);
-        contender.add(label + "private memory after the soak", "MiB", privateMebibytes());
+    /** Under a memory limit, a server that dies is a result rather than a failure of the benchmark. */
+    private void measureSurvival() throws IOException {
+        long startNanos = System.nanoTime();
+        try {
+            saturate(Phase.POD_RUN_IN);
+            contender.add(label + "private memory after the run-in", "MiB", privateMebibytes());
+            saturate(Phase.POD_SOAK);
+            contender.add(label + "private memory after the soak", "MiB", privateMebibytes());
+            measureThroughput();
+        } catch (IOException e) {
+            // A zombie has no command.
+            if (pids.stream()
+                    .allMatch(pid -> ProcessHandle.of(pid)
+                            .flatMap(process -> process.info().command())
+                            .isPresent())) {
+                throw e;
+            }
+            contender.add(label + "time until a server died", "s", (System.nanoTime() - startNanos) / 1e9);
+        }
     }
 
     private void measureThroughput() throws IOException {
