@@ -3,6 +3,8 @@
 # busybox, the modules it needs and `init`. Does nothing when they are there. Installs the Debian packages that it takes to build
 # the bridge and to run the guest.
 set -euo pipefail
+# Only root has depmod and modprobe on the path.
+PATH=$PATH:/usr/sbin:/sbin
 
 readonly HERE=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 readonly IMAGE=$HERE/../target/guest
@@ -14,18 +16,6 @@ readonly MODULES=(crc32_generic virtio_pci 9pnet_virtio 9p overlay rdma_rxe rdma
 
 as_root() {
     if ((EUID == 0)); then "$@"; else sudo -n "$@"; fi
-}
-
-install_packages() {
-    local -a missing=()
-    local package
-    for package in "${PACKAGES[@]}"; do
-        dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")
-    done
-    ((${#missing[@]} > 0)) || return 0
-    echo "guest: installing ${missing[*]}"
-    local -a install=(env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${missing[@]}")
-    as_root "${install[@]}" >/dev/null 2>&1 || { as_root apt-get update -q >/dev/null && as_root "${install[@]}" >/dev/null; }
 }
 
 # Unpacks the kernel package that linux-image-amd64 stands for into $1, and prints its version.
@@ -54,7 +44,7 @@ pick_modules() {
     rm "$into/paths"
 }
 
-install_packages
+(cd "$HERE/../.." && . .ci/common.sh && require_packages "${PACKAGES[@]}")
 if [[ -f $IMAGE/vmlinuz && $IMAGE/initramfs.gz -nt $HERE/init && $IMAGE/initramfs.gz -nt $HERE/prepare.sh ]]; then
     exit 0
 fi

@@ -83,7 +83,7 @@ class DebianScriptsTest {
 
     @Test
     void aSessionLooksTheSame() throws Exception {
-        assertTrue(Files.isDirectory(DEBIAN), "no " + DEBIAN + ": run .ci/slow --install");
+        assertTrue(Files.isDirectory(DEBIAN), "no " + DEBIAN + ": run .ci/stage --install integration");
         Path bin = Files.createDirectory(directory.resolve("bin"));
         for (String script : List.of("zkServer.sh", "zkCli.sh")) {
             assertTrue(Files.copy(DEBIAN.resolve(script), bin.resolve(script))

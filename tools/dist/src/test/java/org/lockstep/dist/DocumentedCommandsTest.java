@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the commands of the README and the install page on scratch machines, where the default ports are free. */
 @Tag("slow")
 class DocumentedCommandsTest {
-    /** These would run this test again. */
-    private static final Set<String> TEST_COMMANDS = Set.of("mvn -B verify", ".ci/slow");
+    /** CI has run this already. */
+    private static final String TEST_COMMAND = "mvn -B verify";
 
     /** Commands that need systemd, a Docker engine or a cluster, each with the test that covers it instead. */
     private static final Map<String, String> CANNOT_RUN = Map.of(
@@ -38,7 +38,7 @@ class DocumentedCommandsTest {
     void theReadmeWorksInAFreshClone() throws Exception {
         Path clone = directory.resolve("clone");
         Commands.succeed(List.of("git", "clone", "-q", "--depth=1", "file://" + Build.ROOT, clone.toString()));
-        String output = run("README.md", TEST_COMMANDS, Path.of("/tmp/given/clone"), clone);
+        String output = run("README.md", Set.of(TEST_COMMAND), Path.of("/tmp/given/clone"), clone);
         assertServedZkCli(output);
         assertTrue(output.contains("leader"), output);
     }
@@ -56,12 +56,8 @@ class DocumentedCommandsTest {
     @Test
     void ciRunsTheTestCommandsOfTheReadme() throws Exception {
         List<String> script = Files.readAllLines(Build.ROOT.resolve(".ci/run"));
-        for (String command : TEST_COMMANDS) {
-            assertTrue(commandsOf("README.md").contains(command), "The README lacks " + command);
-            assertTrue(
-                    script.stream().anyMatch(line -> line.strip().startsWith(command)),
-                    ".ci/run does not call " + command);
-        }
+        assertTrue(commandsOf("README.md").contains(TEST_COMMAND), "The README lacks " + TEST_COMMAND);
+        assertTrue(script.stream().map(String::strip).anyMatch(TEST_COMMAND::equals), ".ci/run lacks " + TEST_COMMAND);
     }
 
     @Test

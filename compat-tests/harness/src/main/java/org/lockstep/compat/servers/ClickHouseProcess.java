@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ClickHouseProcess implements AutoCloseable {
-    /** Where {@code .ci/slow --install} puts the package, below the top of the source tree. */
+    /** Where {@code .ci/stage --install integration} puts the package, below the top of the source tree. */
     private static final String MODULES = "target/tools/chdb/node_modules";
     /** ClickHouse retries a request that the server cannot parse for ever. */
     private static final int STATEMENT_SECONDS = 120;
@@ -92,7 +92,7 @@ public final class ClickHouseProcess implements AutoCloseable {
                 return top.resolve(MODULES);
             }
         }
-        throw new IOException("the npm package chdb is not in " + MODULES + "; run .ci/slow --install");
+        throw new IOException("the npm package chdb is not in " + MODULES + "; run .ci/stage --install integration");
     }
 
     /** Runs a statement of one line. Returns its rows as CSV, separated by spaces. */

@@ -1,0 +1,92 @@
+# The stages of CI and of the release tier. .ci/stage runs them.
+# shellcheck shell=bash disable=SC2034
+
+ci_stages=() release_stages=()
+declare -A summary=() needs=() tags=()
+
+# stage ci|release NAME SUMMARY NEED...
+# A need is root, cgroup-v1, something that .ci/install.sh installs, or a Debian package. Every stage needs JDK 17 and Maven.
+# A stage runs the function run_NAME, or the tests that tags[NAME] selects. Stages with tags share one run of Maven.
+stage() {
+    local -n list=$1_stages
+    list+=("$2")
+    summary[$2]=$3
+    needs[$2]=${*:4}
+}
+
+readonly SIMULATOR_TESTS='**/sim/*Test.java' MIGRATION_TESTS='**/compat/migration/*Test.java'
+readonly BRIDGE=(gcc libc6-dev make librdmacm-dev libibverbs-dev)
+readonly SLOW=("${BRIDGE[@]}" git jdk25 last-release openssl procps iproute2 curl wget netcat-openbsd busybox-static)
+readonly CLIENTS=(prometheus chromium krb5-kdc krb5-admin-server python3-kazoo zookeeper-bin faketime zookeeper-scripts helm chdb)
+readonly ROOT=(root "${SLOW[@]}" iptables e2fsprogs btrfs-progs)
+readonly PLATFORM=(root cgroup-v1 "${SLOW[@]}" iptables systemd-container podman runc debian-tree)
+readonly KUBERNETES=("${PLATFORM[@]}" containerd kubernetes)
+
+stage ci quick 'mvn -B verify: the tests that are not tagged slow'
+run_quick() { run_tests quick maven verify; }
+
+stage ci lint 'static checks of Java files, scripts and the GitHub workflow' git shellcheck actionlint
+run_lint() { actionlint .github/workflows/*.yml && CHANGED_SINCE=$(last_release) .ci/lint && .ci/lint --self-test; }
+
+# A model's result depends only on its own files, and every release has passed.
+stage ci models 'the Promela models that have changed since the last release' git gcc libc6-dev spin
+run_models() { CHANGED_SINCE=$(last_release) logged models ensemble/src/model/check.sh; }
+
+stage ci simulators 'the fixed seeds of both simulators and the crash test' jdk25
+run_simulators() { simulate simulators '!planted'; }
+
+# Each planted bug loads a new copy of the classes, and drops it before the optimizing compiler pays off.
+stage ci planted-bugs 'the simulators must find bugs that are planted in the product' jdk25
+run_planted-bugs() { simulate planted-bugs planted '-Dtest.compiler=-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m'; }
+
+stage ci integration 'real servers and clients, power loss, and the upgrade from the last release' "${SLOW[@]}" "${CLIENTS[@]}"
+tags[integration]='!root & !platform'
+
+stage ci root 'tests that mount disks or make namespaces' "${ROOT[@]}"
+tags[root]='root & !platform'
+
+stage ci rdma 'the RDMA transport in an emulated machine' rdma-guest
+run_rdma() { in_guest ci; }
+
+stage ci platform 'the Debian package under systemd, and the image under Podman' "${PLATFORM[@]}"
+tags[platform]=platform
+
+stage ci platform-kubernetes 'a rolling update of the Helm chart' "${KUBERNETES[@]}"
+run_platform-kubernetes() { on_kubernetes rolling; }
+
+stage release release-build 'builds the release twice, and checks its files' "${BRIDGE[@]}" git gpg gpg-agent faketime jq helm
+run_release-build() { logged release-build tools/dist/src/test/scripts/check-release.sh; }
+
+stage release search 'searches new seeds for 15 minutes'
+run_search() { bin/simulate.sh --search "${SEARCH_TIME:-15m}"; }
+
+stage release all-models 'every Promela model' gcc libc6-dev spin
+run_all-models() { logged all-models ensemble/src/model/check.sh; }
+
+stage release older-levels 'the simulators with more seeds of older feature levels' jdk25
+run_older-levels() { simulate older-levels '!planted' -Dsim.olderLevels=true; }
+
+stage release soak 'an hour of faults on three servers' root git iproute2 procps
+# shellcheck disable=SC2086
+run_soak() { .ci/soak ${MAVEN_FLAGS:-}; }
+
+stage release long-integration 'long variations of the integration tests' "${SLOW[@]}" "${CLIENTS[@]}" all-releases
+run_long-integration() { slow_tests long-integration 'release & !root & !platform' verify "$(excluding "$MIGRATION_TESTS")"; }
+
+stage release long-migration 'upgrades from every release, and restores' "${SLOW[@]}" "${CLIENTS[@]}" all-releases
+run_long-migration() { slow_tests long-migration 'release & !root & !platform' verify "-Dsurefire.includes=$MIGRATION_TESTS"; }
+
+stage release long-root 'more full disks and partitions; XFS, btrfs, FUSE and arm64' "${ROOT[@]}" other-platforms
+run_long-root() { slow_tests long-root 'release & root & !platform' verify "$(excluding '**/SoakTest.java')"; }
+
+stage release rdma-ensembles 'whole ensembles over RDMA' git rdma-guest all-releases
+run_rdma-ensembles() { package && in_guest two && in_guest consistency; }
+
+stage release platform-hosts "hardened containers, the AOT cache, and replacing Debian's ZooKeeper" "${PLATFORM[@]}"
+run_platform-hosts() { slow_tests platform-hosts 'release & platform' verify; }
+
+stage release platform-faults 'Kubernetes: evictions, hung disks and cloned volumes' "${KUBERNETES[@]}"
+run_platform-faults() { on_kubernetes disruptions hung_disks clone manifest; }
+
+stage release platform-changes 'Kubernetes: scaling, weights, TLS and upgrades' "${KUBERNETES[@]}"
+run_platform-changes() { on_kubernetes scaling weights tls upgrade early_chart; }
