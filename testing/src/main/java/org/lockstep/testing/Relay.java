@@ -66,7 +66,9 @@ final class Relay {
     void setCut(boolean value) {
         loop.submit(() -> {
             cut = value;
-            ends.forEach(this::readUnlessCut);
+            if (!cut) {
+                Set.copyOf(ends).forEach(end -> end.flush().read());
+            }
         }).syncUninterruptibly();
     }
 
@@ -99,7 +101,11 @@ final class Relay {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-            other.writeAndFlush(bytes).addListener(written -> readUnlessCut(context.channel()));
+            other.write(bytes).addListener(written -> readUnlessCut(context.channel()));
+            // A read that was requested before the cut still completes. Its bytes wait until the link is healed.
+            if (!cut) {
+                other.flush();
+            }
         }
 
         @Override
