@@ -26,7 +26,7 @@ stage ci quick 'mvn -B verify: the tests that are not tagged slow'
 run_quick() { run_tests quick maven verify; }
 
 stage ci lint 'static checks of Java files, scripts and the GitHub workflow' git shellcheck actionlint
-run_lint() { actionlint .github/workflows/*.yml && CHANGED_SINCE=$(last_release) .ci/lint && .ci/lint --self-test; }
+run_lint() { actionlint .github/workflows/*.yml && .ci/lint && .ci/lint --self-test; }
 
 # A model's result depends only on its own files, and every release has passed.
 stage ci models 'the Promela models that have changed since the last release' git gcc libc6-dev spin
