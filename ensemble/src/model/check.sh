@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks the model of the ensemble with spin: sound in each configuration, searched to the end; and each planted error is found.
 # check.sh [NAME...]: only these configurations, planted errors or goals. Needs spin and gcc. Exit code 1 when anything is not as
-# it must be. With CHANGED_SINCE=COMMIT, it checks only the rows and models that differ from that commit.
+# it must be. With CHANGED_SINCE=COMMIT, it checks only the rows and models that differ from that commit, comments aside.
 set -uo pipefail
 
 MODELS=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
@@ -187,14 +187,30 @@ must_be_found() {
     printf '%-30s found: %9d states, %s\n' "$bug" "$(awk '/states, stored/ { print int($1) }' "$out")" "$property"
 }
 
+# Prints the model on standard input without its comments and blank lines. Macros and conditionals stay as they are.
+without_comments() {
+    # Every line gets a prefix, or gcc would interpret the directives.
+    sed 's/^/@/' | gcc -fpreprocessed -E -P -w -x c - | sed 's/^@//; s/ *$//; /^$/d'
+}
+
+# differs FILE: whether its code differs from $CHANGED_SINCE, or cannot be compared.
+differs() {
+    local before after
+    before=$(git -C "$MODELS" show "$CHANGED_SINCE:./$1" | without_comments) || return 0
+    after=$(without_comments <"$MODELS/$1") || return 0
+    [[ $before != "$after" ]]
+}
+
 # has_changed NAME CONFIGURATION: whether either row, or a file of its model, differs from $CHANGED_SINCE.
 has_changed() {
-    local flags model=lockstep included
+    local flags model=lockstep included file
     flags_of "$2"
     [[ ${flags[0]} != -DMODEL=* ]] || model=${flags[0]#*=}
     mapfile -t included < <(sed -n 's/^#include "\(.*\)"/\1/p' "$MODELS/$model.pml")
-    ! git -C "$MODELS" diff --quiet "$CHANGED_SINCE" -- "$model.pml" "${included[@]}" ||
-        grep -qE "^\+ +\"($1|$2) " < <(git -C "$MODELS" diff "$CHANGED_SINCE" -- check.sh)
+    for file in "$model.pml" "${included[@]}"; do
+        [[ -z ${changed[$file]:-} ]] || return 0
+    done
+    grep -qE "^\+ +\"($1|$2) " < <(git -C "$MODELS" diff "$CHANGED_SINCE" -- check.sh)
 }
 
 # wanted ROW
@@ -215,6 +231,10 @@ command -v gcc >/dev/null || fail "gcc is not installed (apt-get install gcc lib
 only=("$@")
 states=0 configurations=0 bugs=0 goals=0
 work=$(mktemp -d)
+declare -A changed=()
+for file in "$MODELS"/*.pml; do
+    [[ -n ${CHANGED_SINCE:-} ]] && differs "${file##*/}" && changed[${file##*/}]=1
+done
 for row in "${SOUND[@]}"; do
     wanted "$row" && must_be_sound "${row%% *}"
 done

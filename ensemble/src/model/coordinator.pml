@@ -30,7 +30,7 @@ inline forgetVotes(v, b) {
     }
 }
 
-/* An accepted value of the highest ballot among a majority is proposed again as it is. */
+/* An accepted value of the highest ballot among a majority is proposed again as it is (rule 5). */
 inline proposeAgain(v, b, old) {
     value[VB(v, b)] = value[VB(v, old)];
     members[VB(v, b)] = members[VB(v, old)];
@@ -126,7 +126,7 @@ inline mend(v, b, m) {
     allStaged(v, b)
 }
 
-/* Nothing is to be accepted before every joiner says that it holds the base. */
+/* Nothing is to be accepted before every joiner says that it holds the base (rule 6). */
 inline allStaged(v, b) {
     phase[VB(v, b)] = ACCEPT;
 #ifndef BUG_DECIDES_BEFORE_JOINER_READY
@@ -139,7 +139,7 @@ inline allStaged(v, b) {
 #endif
 }
 
-/* What to propose, given the votes that have come. */
+/* What to propose, given the votes that have come (rule 5). A choice ends the gathering, so a ballot proposes one view (rule 7). */
 inline choose(m, b) {
     if
     :: b > 1 -> q = 1; tryAgain(m, b)

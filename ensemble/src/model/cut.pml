@@ -8,6 +8,8 @@
  *
  * lockstep.pml covers the rest of Paxos. Here a cut counts as decidable from its first acceptance on, since a later ballot may
  * revive it. Further acceptances, and those of a view that keeps everything, would only remove behaviours, and are left out.
+ *
+ * The rules are numbered as in docs/internals/protocol.md.
  */
 
 #ifndef END        /* the last stable position */
@@ -107,7 +109,7 @@ inline leave(next) {
     held[b] = 0
 }
 
-/* A live member fsyncs its log first. */
+/* A live member fsyncs its log first (rule 4). */
 inline promise() {
     promised[s] = b;
     mark[s] = (IS_LIVE(s) -> END : mark[s])
@@ -185,7 +187,7 @@ inline stage() {
     fi
 }
 
-/* The joiners that are not ready are left out. */
+/* The joiners that are not ready are left out (rule 6). */
 inline propose() {
     dropped = cut[b] < held[b];
     assert(dropped == 0);

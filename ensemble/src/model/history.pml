@@ -11,6 +11,8 @@
  * - A copy may hold any decided view, and every server counts as serving.
  *
  * There are no slots, and the voters never change. A server that counts conflicts knows the others' current views.
+ *
+ * The rules are numbered as in docs/internals/protocol.md.
  */
 
 #ifndef BALLOTS    /* attempts to decide a view, over all view ids */
@@ -110,6 +112,7 @@ inline forgetLiveIfDone() {
     skip
 }
 
+/* The accepted view with the highest ballot is proposed again (rule 5). */
 inline propose(b, keepsHistory) {
     if
 #ifndef BUG_REPROPOSAL_BEGINS_HISTORY
@@ -130,6 +133,7 @@ inline propose(b, keepsHistory) {
     forgetLiveIfDone()
 }
 
+/* A majority decides (rule 9). */
 inline accept(s, b) {
     checkDescends(base[b], s);
     promised[s] = b;
@@ -163,6 +167,7 @@ inline replaceDisk(s, v, ballot) {
     store(s, v, ballot)
 }
 
+/* A restored disk has forgotten its votes, which defeats rules 2 and 3. */
 inline restore(s, v, ballot) {
     restores++;
     replaceDisk(s, v, ballot)

@@ -18,7 +18,7 @@ inline stage(v, b, m) {
 #ifdef BUG_STAGING_REPLACES
     staged[VM(v, m)] = BIT(b);
 #else
-    staged[VM(v, m)] = staged[VM(v, m)] | BIT(b);
+    staged[VM(v, m)] = staged[VM(v, m)] | BIT(b); /* earlier proposals stay staged (rule 6) */
 #endif
 #ifdef BUG_TRANSFERS_DELIVERED_PART
     for (k : 0 .. 2) {

@@ -4,6 +4,8 @@
  *
  * A message is a fact that was said: whoever it concerns may take it at any later time, twice, or never. So delays, losses,
  * repetitions and overtaking need no channels. Indexes are stored plus one: 0 is "nothing yet".
+ *
+ * The rules are numbered as in docs/internals/protocol.md.
  */
 
 #ifndef VIEWS      /* views that carry slots, each with the election of its successor */
@@ -174,13 +176,14 @@ hidden byte goal;
 #define MAY_BEGIN(b) (phase[VB(V, b)] == UNUSED && at[COORDINATOR(b)] == V && promised[VM(V, COORDINATOR(b))] < b \
     && (b > FIRST_ROUND || IN(COORDINATOR(b), live)))
 
-/* A member that has restarted may have forgotten a promise of the first round, so it refuses that whole round. */
+/* A member that has restarted may have forgotten a promise of the first round, so it refuses that whole round (rule 3). */
 #ifdef BUG_FIRST_ROUND_NOT_REFUSED
 #define ANSWERS(b) MAY(m)
 #else
 #define ANSWERS(b) (MAY(m) && (b > FIRST_ROUND || IN(m, live) || !IN(m, lived[V])))
 #endif
 
+/* A voter refuses ballots below its promise (rule 2). */
 #define VOTE_STEPS(b, mayPromise, mayAccept) \
     :: d_step { ANSWERS(b) && mayPromise && promised[VM(V, m)] < b && (phase[VB(V, b)] == GATHER || MAY_BEGIN(b)) -> \
         promise(V, m, b); skip } \

@@ -2,6 +2,8 @@
  * Changes of the voters, among four or five servers: adding, removing and replacing one, a new voter that has not caught up, a
  * replaced disk, and read leases that are granted during elections or outlive their voters. lockstep.pml covers the slots; here a view
  * is only its sets of servers, each a bit mask. As there, a message may be received at any later time, or never.
+ *
+ * The rules are numbered as in docs/internals/protocol.md.
  */
 
 #ifndef SERVERS    /* 4, or 5: then the only change is that two voters are added at once */
@@ -122,6 +124,7 @@ inline makeValue(v, b, voters, present) {
     propose(v, b, VB(v, b))
 }
 
+/* Majorities of both the old and the new voters decide (rule 9). */
 inline accept(v, b, s) {
     promised[VS(v, s)] = b;
     accepted[VS(v, s)] = b;
@@ -180,9 +183,13 @@ inline wipe(s) {
     }
 }
 
+/* A ballot chooses once (rule 7), with promises from a majority (rule 5). */
 #define GATHERED(v, b) (IS_DECIDED(v) && value[VB(v, b)] == 0 && SIZE(promises[VB(v, b)]) >= MAJORITY(decided[v]))
 
-/* A disk that only the proposed view lists accepts without a promise, and has granted no lease. */
+/*
+ * Only a listed disk promises (rule 1), and it refuses lower ballots (rule 2).
+ * A disk that only the proposed view lists accepts without a promise (rule 8), and has granted no lease.
+ */
 #define VOTER_STEPS(v, b, s) \
     :: d_step { at[s] == v && value[VB(v, b)] == 0 && MAY_VOTE(s, decided[v]) && promised[VS(v, s)] < b -> \
         promise(v, b, s); skip } \

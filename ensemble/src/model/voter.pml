@@ -49,7 +49,7 @@ inline checkLog(v, b, m) {
     fi
 }
 
-/* Wedge, fsync the log, freeze the report, and only then answer. A crash keeps the promise, with one exception: see gone. */
+/* Wedge, fsync the log, freeze the report, and only then answer (rule 4). A crash keeps the promise, with one exception (rule 3): see gone. */
 inline promise(v, m, b) {
     if
     :: phase[VB(v, b)] == UNUSED -> begin(v, b)
@@ -99,6 +99,7 @@ inline promise(v, m, b) {
     deliver(v)
 }
 
+/* A voter accepts in the ballot that it has promised (rule 8), and a majority decides (rule 9). */
 inline accept(v, m, b) {
     if
     :: promised[VM(v, m)] < b -> promise(v, m, b) /* whoever accepts has sealed the view before */
@@ -124,7 +125,7 @@ inline accept(v, m, b) {
     fi
 }
 
-/* Nothing delivered is lost; every member's disk holds the base; the view is large enough. */
+/* Nothing delivered is lost; every member's disk holds the base (rule 6); the view is large enough. */
 inline checkDecision(v, b) {
     for (k : 0 .. 2) {
         for (x : 1 .. INDEXES) {

@@ -431,7 +431,7 @@ public final class ActiveView {
 
     /** What the log has of each sender; final once the view is wedged and everything asked of the log before has reported. */
     public Trim securedHere() {
-        Invariants.check(wedged, "server %s reports on view %s, which is still open", context.self.serverId(), record.viewId());
+        Invariants.check(wedged, "server %s reports on view %s, which is still open (rule 4)", context.self.serverId(), record.viewId());
         return Trim.of(securedHere);
     }
 
