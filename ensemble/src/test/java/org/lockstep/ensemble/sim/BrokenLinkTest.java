@@ -20,8 +20,6 @@ class BrokenLinkTest {
     private static final long TROUBLE_NANOS = 60 * SimConfig.SECOND;
     private static final long STEP_NANOS = 100 * SimConfig.MILLI;
     private static final double SHARE_MIN = 0.95;
-    /** A link that seems to be mended is trusted twice before it is not. */
-    private static final double SHARE_MIN_SELDOM_CUT = 0.9;
     private static final int VIEWS_MAX = 16;
     private static final long REJOIN_NANOS_MAX = 15 * SimConfig.SECOND;
     /** A standby waits twice as long after each demotion, up to this. */
@@ -41,8 +39,13 @@ class BrokenLinkTest {
         System.out.println(run(seed, LinkTrouble.valueOf(args[0]), System.out));
     }
 
+    static void requireService(long seed, LinkTrouble trouble) {
+        String wrong = run(Math.floorMod(seed, 1 << 30), trouble, Simulation.DEFAULT_TRACE.get());
+        Checker.require(wrong == null, "%s: %s", trouble, wrong);
+    }
+
     /** What was wrong, or null. */
-    private static String run(int seed, LinkTrouble trouble, PrintStream trace) {
+    static String run(int seed, LinkTrouble trouble, PrintStream trace) {
         int members = seed % 3 == 0 ? 5 : 3;
         FsyncPolicy policy = FsyncPolicy.values()[seed % FsyncPolicy.values().length];
         Simulation simulation = new Simulation(SimConfig.sound(seed, members, seed % 2, policy), trace);
@@ -68,7 +71,7 @@ class BrokenLinkTest {
         text.append(views).append(" views; the link ").append(a).append('-').append(b);
         boolean enough = views <= VIEWS_MAX;
         for (int i = 1; i < served.length; i++) {
-            enough &= served[i] >= (trouble == LinkTrouble.SELDOM_CUT ? SHARE_MIN_SELDOM_CUT : SHARE_MIN);
+            enough &= served[i] >= SHARE_MIN;
         }
         boolean demotesOften = trouble == LinkTrouble.FLAPPING || trouble == LinkTrouble.SELDOM_CUT;
         // Probation begins only when the server has caught up.

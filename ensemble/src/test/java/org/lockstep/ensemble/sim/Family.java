@@ -24,6 +24,9 @@ enum Family {
     ORDERLY_STOP(3, seed -> OrderlyStopTest.run(pick(OrderlyStopTest.Scenario.values(), seed), seed, PlantedBug.NONE)),
     OUTDATED_DISK(2, seed -> OutdatedDiskSimulationTest.run(seed, PlantedBug.NONE)),
     STANDBY_RECOVERY(2, seed -> StandbyRecoveryTest.run(seed, PlantedBug.NONE)),
+    BURST(10, seed -> pick(Burst.values(), seed).run(seed, PlantedBug.NONE)),
+    SCRIPT(5, seed -> pick(Script.values(), seed).run(seed, PlantedBug.NONE)),
+    BROKEN_LINK(1, seed -> BrokenLinkTest.requireService(seed, pick(LinkTrouble.values(), seed))),
     SPARE(1, seed -> SpareSimulationTest.run(seed, PlantedBug.NONE)),
     OLD_OBSERVER(1, seed -> OldObserverTest.run(seed)),
     SICK_SERVER(1, seed -> new SickServerRun(seed, pick(SickServerRun.Illness.values(), seed)).run());

@@ -30,6 +30,8 @@ enum Fault {
     LOW_DISK,
     /** A server asks to leave the view, and is restarted a moment later. */
     PLANNED_STOP,
+    /** The servers outside the view are too busy to apply what they are fed. */
+    SKIPPED_FEEDS,
     /** Once in the run, some or all disks go back to copies of any age. */
     RESTORED_DISKS
 }

@@ -1,8 +1,6 @@
 package org.lockstep.ensemble.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.util.List;
@@ -13,10 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.member.PlantedBug;
 
-/** Each run-time check of the core stops a planted bug. {@link SimulationTest} shows that none fails without a bug. */
+/** Each run-time check of the core stops a planted bug. {@link ScenarioTest} shows that none fails without a bug. */
 class InvariantsTest {
-    private static final long SEEDS = 100;
-
     /** The message of a check, and a bug that trips it. */
     enum Check {
         TRIM_COVERS_DELIVERIES("drops slots that are delivered", PlantedBug.TRIM_AT_FIRST_HOLE.edits()),
@@ -70,12 +66,20 @@ class InvariantsTest {
     @ParameterizedTest
     @EnumSource
     void aPlantedBugTrips(Check check) {
-        PlantedCore planted = new PlantedCore(check.edits);
+        new PlantedCore(check.edits)
+                .assertFinds("broken an invariant.*" + check.message, scenario(check), PlantedBug.NONE);
+    }
 
-        IllegalStateException failure =
-                assertThrows(IllegalStateException.class, () -> planted.search(SEEDS, InvariantsTest::run));
-
-        assertTrue(failure.getMessage().contains(check.message), failure::getMessage);
+    private static Scenario scenario(Check check) {
+        return switch (check) {
+            case DELIVERY_IS_IN_THE_LOG -> Script.CRASH_BEFORE_APPEND;
+            case PROMISE_NEVER_FALLS -> Script.CRASHES_AFTER_PROMISES;
+            case REPORT_IS_FROZEN, ACCEPTED_VIEW_IS_KEPT -> Script.BLACKOUT_AFTER_VIEW_CHANGE;
+            case JOINERS_HOLD_THE_BASE, INSTALLS_ADVANCE -> Burst.CRASHES;
+            case ACCEPTANCE_ENDS_LEASES, MEMBERS_ARE_NOT_FED -> Burst.STANDBYS;
+            case FEEDS_ARE_CONTIGUOUS, NEW_STREAM_PAUSES_FORWARDS, FORWARDED_BYTES_ADD_UP -> Burst.OBSERVERS;
+            default -> Burst.VIEW_CHANGES;
+        };
     }
 
     @Test
@@ -83,13 +87,5 @@ class InvariantsTest {
         Stream.of(Check.values())
                 .flatMap(check -> check.edits.stream())
                 .forEach(edit -> assertDoesNotThrow(() -> edit.applyTo(Files.readString(edit.file()))));
-    }
-
-    private static void run(long seed) {
-        try {
-            new Simulation(SimConfig.of(seed, PlantedBug.NONE, 15 * SimConfig.SECOND), null).run();
-        } catch (SimulationFailure e) {
-            System.out.println("seed " + seed + ": the simulator was first: " + e.getMessage());
-        }
     }
 }

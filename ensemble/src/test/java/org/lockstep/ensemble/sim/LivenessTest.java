@@ -153,7 +153,7 @@ class LivenessTest {
     @ParameterizedTest
     @EnumSource(names = {"FIXED_DEADLINES", "SLOW_SPARE_REFUSED"})
     void randomLastingFaultsFind(PlantedBug bug) {
-        assertThrows(SimulationFailure.class, () -> PlantedCore.with(bug).search(SEEDS, seed -> run(seed, bug)));
+        PlantedCore.with(bug).assertFinds("no write was acknowledged", SEEDS, seed -> run(seed, bug));
     }
 
     /**

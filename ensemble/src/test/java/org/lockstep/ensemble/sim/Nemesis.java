@@ -3,6 +3,7 @@ package org.lockstep.ensemble.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /** Breaks things at random times, in the ways that the seed allows. */
 final class Nemesis {
@@ -54,9 +55,9 @@ final class Nemesis {
         switch (fault) {
             case KILL_ONE -> down(victim, false);
             case POWER_ONE -> down(victim, true);
-            case KILL_ALL -> several(config.members(), false);
-            case POWER_ALL -> blackout();
-            case POWER_SOME -> several(1 + random().nextInt(config.members()), true);
+            case KILL_ALL -> several(config.servers(), false);
+            case POWER_ALL -> blackout(victim);
+            case POWER_SOME -> several(1 + random().nextInt(config.servers()), true);
             case PAUSE -> node.pause(span(20, 2000));
             case CUT_BOTH_WAYS -> cutBothWays();
             case CUT_ONE_WAY -> cutOneWay(victim);
@@ -76,6 +77,7 @@ final class Nemesis {
             }
             case PROXY_CLOSES -> closeByProxy(victim);
             case STUTTER, SLUGGISH, DISTANT, BAD_LINKS, LOW_DISK, PLANNED_STOP -> new Sickness(simulation, config).strike(fault, victim);
+            case SKIPPED_FEEDS -> IntStream.rangeClosed(1, config.servers()).forEach(id -> simulation.node(id).skipFeedsFor(span(1, 50)));
             case ABSENT_VOTER -> growth.addAbsentVoter();
             case CLONED_VOTER -> growth.addClonedVoter();
             default -> throw new IllegalArgumentException(fault.toString());
@@ -99,6 +101,10 @@ final class Nemesis {
             case 2 -> voters ^ 1 << 1 + random().nextInt(config.servers()) ^ 1 << 1 + random().nextInt(config.servers());
             default -> random().nextInt(1 << config.servers()) << 1 | stays;
         };
+        if (config.victim() != 0) { // the voters must be able to do without it, and one of the others must stay
+            next |= 1 << 1 + config.victim() % config.members();
+            next &= Integer.bitCount(next) < 3 ? ~(1 << config.victim()) : next;
+        }
         node.request(Payload.roster(++rosters, (next & voters) == 0 ? next | stays : next));
     }
 
@@ -113,18 +119,18 @@ final class Nemesis {
     }
 
     private void several(int count, boolean powerLoss) {
-        int first = random().nextInt(config.members());
+        int first = random().nextInt(config.servers());
         for (int i = 0; i < count; i++) {
-            down(1 + (first + i) % config.members(), powerLoss);
+            down(1 + (first + i) % config.servers(), powerLoss);
         }
     }
 
     /** The power fails everywhere, and it may be that a disk does not stand it and that some servers take long to return. */
-    private void blackout() {
-        boolean hurts = random().nextInt(3) == 0 && simulation.allDisksServe();
-        several(config.members(), true);
+    private void blackout(int victim) {
+        boolean hurts = random().nextInt(3) == 0 && mayLoseDisk(victim);
+        several(config.servers(), true);
         if (hurts) {
-            simulation.node(1 + random().nextInt(config.members())).disk().flipBit();
+            simulation.node(victim).disk().flipBit();
         }
     }
 
@@ -132,7 +138,7 @@ final class Nemesis {
         int members = config.members();
         int inView = members / 2 + 1;
         boolean inTime = simulation.now() + 5 * SimConfig.SECOND < config.calmNanos();
-        if (victim > members || !inTime || !simulation.allInOneView()) {
+        if (victim > members || !inTime || config.changesVoters() || !simulation.allInOneView()) {
             return;
         }
         for (int i = inView; i < members; i++) {
@@ -221,14 +227,18 @@ final class Nemesis {
         simulation.after(span(50, 3000), simulation.network()::heal);
     }
 
-    /** One disk at a time: the protocol stands a minority of them, and asks for the lost one to be back before the next goes. */
+    /** A restart from restored disks waits for every voter, and a run with a clone has a disk to replace already. */
+    private boolean mayLoseDisk(int victim) {
+        return !config.trouble().faults().contains(Fault.RESTORED_DISKS) && !kinds.contains(Fault.CLONED_VOTER)
+                && simulation.canDoWithout(victim);
+    }
+
     private void loseDisk(int victim, boolean wiped) {
-        boolean isObserver = victim > config.members();
-        if (!isObserver && !simulation.allDisksServe()) {
+        if (!mayLoseDisk(victim)) {
             return;
         }
         SimNode node = simulation.node(victim);
-        if (wiped || isObserver) {
+        if (wiped || node.disk().installed() == null) {
             node.wipe();
         } else {
             node.kill(false);

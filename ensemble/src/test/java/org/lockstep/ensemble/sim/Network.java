@@ -2,6 +2,7 @@ package org.lockstep.ensemble.sim;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 
@@ -19,6 +20,7 @@ final class Network {
     private final boolean overtakes;
     private final boolean[][] connected;
     private long rows;
+    private ObjIntConsumer<Message> watcher = (message, from) -> { };
 
     /** One direction of a pair. */
     private static final class Link {
@@ -56,7 +58,13 @@ final class Network {
         return rows;
     }
 
+    /** From now on, {@code next} sees each message and its sender. */
+    void watch(ObjIntConsumer<Message> next) {
+        watcher = next;
+    }
+
     void send(int from, int to, Message message) {
+        watcher.accept(message, from);
         rows += message instanceof Message.RowUpdate ? 1 : 0;
         if (from == to) {
             deliverAt(from, to, simulation.now() + 1000, message, links[from][to].epoch);
@@ -75,7 +83,7 @@ final class Network {
             return;
         }
         long at = simulation.now() + delay() + link.extraNanos + link.quality.retransmissionNanos(simulation.random());
-        if (overtakes && message instanceof Message.RowUpdate) {
+        if ((overtakes || link.rowsStallUntil > at) && message instanceof Message.RowUpdate) {
             if (simulation.random().nextInt(100) == 0) {
                 link.rowsStallUntil = simulation.now() + simulation.random().nextLong(100 * SimConfig.MILLI);
             }
@@ -99,6 +107,11 @@ final class Network {
                 }
             });
         }
+    }
+
+    /** For this long, other messages in this direction overtake the rows. */
+    void stallRows(int from, int to, long nanos) {
+        links[from][to].rowsStallUntil = simulation.now() + nanos;
     }
 
     void setQuality(int from, int to, LinkQuality quality) {

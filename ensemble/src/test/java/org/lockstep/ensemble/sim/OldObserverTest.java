@@ -21,9 +21,9 @@ import org.lockstep.fsync.FsyncPolicy;
 class OldObserverTest {
     private static final int LAST_VOTER = 3;
     private static final int OBSERVER = 4;
-    private static final long SEEDS = 3;
-    private static final long SEARCH_SEEDS = 19;
+    private static final long SEEDS = 16;
 
+    @Tag("slow")
     @Test
     void noWriteIsAppliedTwice() {
         LongStream.rangeClosed(1, SEEDS).forEach(seed -> assertDoesNotThrow(() -> run(seed), "seed " + seed));
@@ -36,7 +36,7 @@ class OldObserverTest {
         Path source = Path.of("src/main/java/org/lockstep/ensemble/codec/MessageTranslator.java");
         PlantedCore planted = new PlantedCore(List.of(new SourceEdit(source, "droppedFeed &&", "false &&")));
 
-        planted.assertFinds("is applied after", SEARCH_SEEDS, OldObserverTest::run);
+        planted.assertFinds("is applied after", SEEDS, OldObserverTest::run);
     }
 
     static void run(long seed) {

@@ -22,7 +22,6 @@ import org.lockstep.fsync.FsyncPolicy;
 @Tag("slow")
 class OrderlyStopTest {
     private static final long SEEDS = Long.getLong("sim.stopSeeds", 9);
-    private static final long SEARCH_SEEDS = 200;
 
     /** In all but the first, servers 1 and 2 are the last view, and only server 2 has all of its writes. */
     enum Scenario {
@@ -52,7 +51,7 @@ class OrderlyStopTest {
         PlantedCore.with(bug)
                 .assertFinds(
                         PlantedBugTest.DELIVERED_SLOTS_LOST + "|reports .* had secured|is chosen twice",
-                        SEARCH_SEEDS,
+                        SEEDS,
                         seed -> run(scenario, seed, bug));
     }
 

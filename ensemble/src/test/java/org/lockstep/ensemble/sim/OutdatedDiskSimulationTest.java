@@ -21,7 +21,6 @@ import org.lockstep.fsync.FsyncPolicy;
 @Tag("slow")
 class OutdatedDiskSimulationTest {
     private static final long SEEDS = Long.getLong("sim.outdatedSeeds", 15);
-    private static final long SEARCH_SEEDS = 200;
     private static final long BEYOND_RESTART_GRACE_NANOS = 4 * SECOND;
 
     @Test
@@ -34,14 +33,16 @@ class OutdatedDiskSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED"})
     void theSimulatorFinds(PlantedBug bug) {
-        PlantedCore.with(bug).assertFinds(PlantedBugTest.DELIVERED_SLOTS_LOST, SEARCH_SEEDS, seed -> run(seed, bug));
+        PlantedCore.with(bug).assertFinds(PlantedBugTest.DELIVERED_SLOTS_LOST, SEEDS, seed -> run(seed, bug));
     }
 
     static void run(long seed, PlantedBug bug) {
         SplittableRandom random = new SplittableRandom(seed);
         FsyncPolicy policy = FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)];
         Outage outage = new Outage(seed, 3, policy, bug);
-        SimNode standby = outage.node(1 + random.nextInt(3));
+        // With the lowest id, the standby coordinates, and both others can promise before its slow disk does.
+        boolean standbyCoordinates = seed % 2 == 1;
+        SimNode standby = outage.node(standbyCoordinates ? 1 : 1 + random.nextInt(3));
         SimNode first = outage.node(1 + standby.serverId() % 3);
         SimNode second = outage.node(1 + first.serverId() % 3);
         outage.standBy(standby.serverId());
@@ -56,7 +57,7 @@ class OutdatedDiskSimulationTest {
         first.restoreDisk(firstCopy);
         first.start();
 
-        if (random.nextBoolean()) {
+        if (!standbyCoordinates && random.nextInt(4) > 0) {
             outage.runFor(BEYOND_RESTART_GRACE_NANOS);
             second.start();
             outage.requireWrites(10 * SECOND, SECOND);

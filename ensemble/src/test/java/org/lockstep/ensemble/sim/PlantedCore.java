@@ -17,15 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
-import java.util.stream.LongStream;
 import org.lockstep.ensemble.core.member.PlantedBug;
 
 /** A second copy of the core and its simulator, with a bug compiled in. */
 final class PlantedCore extends ClassLoader {
     /** Code to run in the copy. It is serialized to get there, so it can capture only numbers, strings and enums. */
-    interface Scenario extends Runnable, Serializable {}
+    interface Task extends Runnable, Serializable {}
 
-    /** A {@link Scenario} that takes a seed. */
+    /** A {@link Task} that takes a seed. */
     interface SeededScenario extends LongConsumer, Serializable {}
 
     private final Map<String, byte[]> edited;
@@ -49,7 +48,7 @@ final class PlantedCore extends ClassLoader {
     }
 
     /** Runs {@code scenario} with the bug, and throws whatever it throws. */
-    void run(Scenario scenario) {
+    void run(Task scenario) {
         try {
             (edited.isEmpty() ? scenario : copy(scenario)).run();
         } catch (IOException | ClassNotFoundException e) {
@@ -57,22 +56,46 @@ final class PlantedCore extends ClassLoader {
         }
     }
 
-    /** Runs seeds 1 to {@code seeds} with the bug, until one throws. */
-    void search(long seeds, SeededScenario scenario) {
-        run(() -> LongStream.rangeClosed(1, seeds).forEach(scenario));
-    }
-
     /** Asserts that the simulator reports a violation that contains this regular expression. */
-    void assertFinds(String violation, Scenario scenario) {
+    void assertFinds(String violation, Task scenario) {
         SimulationFailure failure = assertThrows(SimulationFailure.class, () -> run(scenario));
         assertTrue(Pattern.compile(violation).matcher(failure.getMessage()).find(), failure::getMessage);
     }
 
+    /**
+     * The same for one of the seeds from 1 to {@code seeds}, which another test must run without the bug.
+     * The core's own checks count too. {@code -Dsim.hitRates=true} prints how many of the seeds find the bug.
+     */
     void assertFinds(String violation, long seeds, SeededScenario scenario) {
-        assertFinds(violation, () -> LongStream.rangeClosed(1, seeds).forEach(scenario));
+        boolean countsHits = Boolean.getBoolean("sim.hitRates");
+        Pattern expected = Pattern.compile(violation);
+        List<String> others = new ArrayList<>();
+        int hits = 0;
+        for (long next = 1; next <= seeds && (hits == 0 || countsHits); next++) {
+            long seed = next;
+            try {
+                run(() -> scenario.accept(seed));
+            } catch (SimulationFailure | IllegalStateException e) {
+                String message = e.getMessage().lines().findFirst().orElse("");
+                if (expected.matcher(message).find()) {
+                    hits++;
+                } else {
+                    others.add("seed " + seed + ": " + message);
+                }
+            }
+        }
+        if (countsHits) {
+            System.out.println(hits + " of " + seeds + " seeds end in: " + violation);
+        }
+        assertTrue(
+                hits > 0, () -> "none of " + seeds + " seeds ends in: " + violation + "\n" + String.join("\n", others));
     }
 
-    private Runnable copy(Scenario scenario) throws IOException, ClassNotFoundException {
+    void assertFinds(String violation, Scenario scenario, PlantedBug bug) {
+        assertFinds(violation, scenario.seeds(), seed -> scenario.run(seed, bug));
+    }
+
+    private Runnable copy(Task scenario) throws IOException, ClassNotFoundException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
             out.writeObject(scenario);

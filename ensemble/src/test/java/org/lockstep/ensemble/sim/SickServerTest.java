@@ -24,7 +24,7 @@ import org.lockstep.fsync.FsyncPolicy;
 @Tag("slow")
 class SickServerTest {
     private static final long SEEDS = Long.getLong("sim.sickSeeds", 2);
-    private static final long SEARCH_SEEDS = 6;
+    private static final long DEAF_SEEDS = 6;
 
     @ParameterizedTest
     @EnumSource
@@ -44,8 +44,8 @@ class SickServerTest {
         "LOW_DISK_STAYS_MEMBER, LOW_DISK, is still a member"
     })
     void theSimulatorFinds(PlantedBug bug, Illness illness, String violation) {
-        // Even seeds have a second failure.
-        PlantedCore.with(bug).assertFinds(violation, SEARCH_SEEDS, seed -> new SickServerRun(2 * seed, illness).run());
+        PlantedCore.with(bug)
+                .assertFinds(violation, SEEDS, seed -> new SickServerRun(seed + illness.ordinal(), illness).run());
     }
 
     private static final SimConfig BUSY =
@@ -160,14 +160,14 @@ class SickServerTest {
 
     @Test
     void aServerThatDropsLargePacketsLeavesEvenIfTheLagTimeoutIsLong() {
-        LongStream.rangeClosed(1, SEARCH_SEEDS).forEach(SickServerTest::dropLargePacketsAtTheStart);
+        LongStream.rangeClosed(1, DEAF_SEEDS).forEach(SickServerTest::dropLargePacketsAtTheStart);
     }
 
     @Tag("planted")
     @Test
     void theSimulatorFindsADeafServerThatExpelsAHealthyOne() {
         PlantedCore.with(PlantedBug.DEAF_MEMBER_TOLERATED)
-                .assertFinds("the members are", SEARCH_SEEDS, SickServerTest::dropLargePacketsAtTheStart);
+                .assertFinds("the members are", DEAF_SEEDS, SickServerTest::dropLargePacketsAtTheStart);
     }
 
     /** Server 1 has the lowest rank, so it would stay if its link counted as broken. */

@@ -74,7 +74,10 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         SimConfig config = new SimConfig(seed, members, observers, policy, bug, trouble(random), load(random),
                 machines(random, members), endNanos);
         if (seed % LYING_EVERY == LYING_SEED) {
-            return config.with(false, EnumSet.of(Fault.LYING_DISK), 0, 10);
+            return config.with(EnumSet.of(Fault.LYING_DISK), 0, 10);
+        }
+        if (seed % 7 == 5) {
+            return config.swarm();
         }
         if (seed % 10 == 0 || seed % 10 == 9) {
             config.trouble.faults().addAll(OF_OPERATORS);
@@ -118,7 +121,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
 
     /** The same with members that move to standby. */
     SimConfig withStandby() {
-        return with(false, EnumSet.copyOf(SICKNESS), trouble.crashPerStep(), trouble.unequalDisks());
+        return with(EnumSet.copyOf(SICKNESS), trouble.crashPerStep(), trouble.unequalDisks());
     }
 
     /** Busy servers that are often sick; in every other seed, that is all that goes wrong. */
@@ -141,7 +144,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         for (int draws = 2 << random.nextInt(4); draws > 0; draws--) {
             faults.add(candidates.get(random.nextInt(candidates.size())));
         }
-        return with(false, faults, trouble.crashPerStep(), trouble.unequalDisks());
+        return with(faults, trouble.crashPerStep(), trouble.unequalDisks());
     }
 
     /** Whether members move to standby when they lag. */
@@ -155,7 +158,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         return !hasStandby() ? LagOptions.OFF : fixed ? new LagOptions(50 * MILLI, false) : LagOptions.AUTO;
     }
 
-    /** A run in which voters come and go, of {@code servers}; disks are lost in other runs. */
+    /** A run in which voters come and go, of {@code servers}. */
     static SimConfig changing(long seed, int servers, PlantedBug bug, long endNanos) {
         return changing(seed, servers, Fault.OTHER_VOTERS, bug, endNanos);
     }
@@ -169,10 +172,10 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         SimConfig chosen = of(seed, bug, endNanos);
         SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 2);
         Set<Fault> faults = EnumSet.copyOf(chosen.trouble.faults());
-        faults.removeAll(EnumSet.of(Fault.LYING_DISK, Fault.WIPED_DISK, Fault.FLIPPED_BIT, Fault.POWER_ALL));
+        faults.remove(Fault.LYING_DISK);
         faults.add(change);
         Trouble trouble = new Trouble(faults, (200 + random.nextLong(1500)) * MILLI, chosen.trouble.crashPerStep(),
-                chosen.trouble.unequalDisks(), chosen.trouble.overtakes(), Lasting.NOTHING);
+                chosen.trouble.unequalDisks(), chosen.trouble.overtakes(), chosen.trouble.lasting());
         int members = change == Fault.OTHER_VOTERS ? 1 + random.nextInt(3) : 3;
         Machines few = new Machines(chosen.machines.delayNanos(), chosen.machines.flushNanos(), chosen.machines.window(),
                 chosen.machines.patienceNanos(), members);
@@ -183,11 +186,11 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
     static SimConfig restoring(long seed) {
         SimConfig chosen = of(seed, PlantedBug.NONE, LONG_RUN_NANOS).withLasting(Lasting.NOTHING);
         Set<Fault> faults = chosen.trouble.faults();
-        faults.removeAll(EnumSet.of(Fault.LYING_DISK, Fault.WIPED_DISK, Fault.FLIPPED_BIT, Fault.POWER_ALL, Fault.OTHER_SETTINGS));
+        faults.removeAll(EnumSet.of(Fault.LYING_DISK, Fault.WIPED_DISK, Fault.FLIPPED_BIT, Fault.OTHER_SETTINGS));
         faults.addAll(seed % 2 == 0 ? SICKNESS : Set.of());
         faults.add(Fault.RESTORED_DISKS);
         if (seed % 4 == 1) { // without other faults, the copies and an overlooked server can be in the same view
-            return chosen.durable().with(false, EnumSet.of(Fault.RESTORED_DISKS), 0, 10);
+            return chosen.durable().with(EnumSet.of(Fault.RESTORED_DISKS), 0, 10);
         }
         return seed % 3 == 0 ? chosen : chosen.durable();
     }
@@ -216,9 +219,8 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
 
     private static Trouble trouble(SplittableRandom random) {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
-        for (Fault fault : Fault.values()) {
-            if (fault != Fault.LYING_DISK && fault != Fault.LATE_MAJORITY && fault != Fault.RESTORED_DISKS && !VOTER_CHANGES.contains(fault)
-                    && !OF_OPERATORS.contains(fault) && !SICKNESS.contains(fault) && random.nextInt(5) < 2) {
+        for (Fault fault : EnumSet.range(Fault.KILL_ONE, Fault.PLANNED_CHANGE)) {
+            if (random.nextInt(5) < 2) {
                 faults.add(fault);
             }
         }
@@ -241,68 +243,19 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         return new Machines(delayMicros * 1000, flushMicros * 1000, 1 + random.nextInt(8), patienceMillis * MILLI, expect);
     }
 
-    /** The same with the kinds of trouble and the policies in which its bug can show at all. */
-    SimConfig focused() {
-        return switch (bug) {
-            case BARRIER_BY_MAJORITY, FOLDS_BY_ARRIVAL -> with(true, EnumSet.of(Fault.POWER_ALL, Fault.SLOW_DISK), 0, 100);
-            case FORGETS_TAIL_WITHOUT_WAITING -> with(true, EnumSet.of(Fault.POWER_SOME, Fault.POWER_ALL), 0, 100);
-            case FIRST_DISK_BELIEVED -> with(false, EnumSet.of(Fault.LYING_DISK), 0, 10);
-            case HOLES_TAKEN_FOR_EMPTY -> durable().with(false, EnumSet.of(Fault.POWER_ALL), 0, 100);
-            case DAMAGE_TAKEN_FOR_END -> durable().with(false, EnumSet.of(Fault.POWER_ALL), 0, 10);
-            case FLUSHES_BY_MAJORITY_OF_VIEW -> durable().inSmallViews();
-            case LONGEST_INSTEAD_OF_INTACT -> with(true, EnumSet.of(Fault.POWER_SOME, Fault.KILL_ALL, Fault.PAUSE), 0, 100);
-            case SOURCE_NOT_FLUSHED -> with(true, EnumSet.of(Fault.KILL_ALL, Fault.POWER_ONE), 20, 10);
-            case OLD_VOTERS_NOT_ASKED, GUESTS_IGNORED -> changing(seed, 5, bug, endNanos);
-            case ABSENT_VOTER_COUNTED -> growing(seed, Fault.ABSENT_VOTER, bug, endNanos);
-            case CLONES_ADMITTED -> growing(seed, Fault.CLONED_VOTER, bug, endNanos);
-            case FORWARDS_BEFORE_CLOSED, CLOSED_FORWARDS_KEPT -> withObserver();
-            case LEASES_NOT_AWAITED, DISCONNECT_ENDS_LEASE -> withReads(EnumSet.of(Fault.PROXY_CLOSES));
-            case LEASE_BY_OWN_TIMEOUT -> withReads(EnumSet.of(Fault.OTHER_SETTINGS, Fault.PROXY_CLOSES));
-            case STANDBY_FORGETS_SENT_SLOTS, JOINERS_FORWARDS_KEPT, FENCE_AFTER_GAP -> sick();
-            case OWN_FSYNC_POLICY -> with(false, EnumSet.of(Fault.OTHER_SETTINGS, Fault.POWER_ALL), 0, 10);
-            default -> this;
-        };
-    }
-
-    /** Five servers, of which two are often missing, and then two of the other three. */
-    private SimConfig inSmallViews() {
-        Trouble chosen = new Trouble(EnumSet.of(Fault.LATE_MAJORITY), 2500 * MILLI, 0, 100, false, Lasting.NOTHING);
-        Machines five = new Machines(machines.delayNanos(), machines.flushNanos(), machines.window(), machines.patienceNanos(), 5);
-        return new SimConfig(seed, 5, 0, policy, bug, chosen, load, five, endNanos);
-    }
-
     private SimConfig durable() {
         return new SimConfig(seed, members, observers, FsyncPolicy.DURABLE, bug, trouble, load, machines, endNanos);
     }
 
-    /** The same run of members that have no bug. */
-    SimConfig without() {
-        return withBug(PlantedBug.NONE);
-    }
-
-    private SimConfig with(boolean lazy, Set<Fault> faults, int crashPerStep, int unequalDisks) {
-        FsyncPolicy other = lazy && !policy.isLazy() ? FsyncPolicy.WRITE_BARRIER : policy;
+    private SimConfig with(Set<Fault> faults, int crashPerStep, int unequalDisks) {
         Trouble chosen = new Trouble(faults, trouble.gapNanos(), crashPerStep, unequalDisks, trouble.overtakes(),
                 trouble.lasting());
-        return new SimConfig(seed, members, observers, other, bug, chosen, load, machines, endNanos);
-    }
-
-    /** With these faults, quick disks and more reads. */
-    private SimConfig withReads(Set<Fault> faults) {
-        Trouble chosen = new Trouble(faults, SECOND, 0, 0, trouble.overtakes(), Lasting.NOTHING);
-        Load often = new Load(10 * MILLI, 2, load.barrierEvery(), load.pipeline());
-        return new SimConfig(seed, members, 0, policy, bug, chosen, often, machines, endNanos);
-    }
-
-    /** With an observer whose connections break often. */
-    private SimConfig withObserver() {
-        SimConfig other = with(false, EnumSet.of(Fault.BREAK_LINK, Fault.CUT_BOTH_WAYS, Fault.CUT_ONE_WAY, Fault.KILL_ONE), 0, 100);
-        return new SimConfig(seed, members, 1, policy, bug, other.trouble, load, machines, endNanos);
+        return new SimConfig(seed, members, observers, policy, bug, chosen, load, machines, endNanos);
     }
 
     /** The server that suffers lastingly; 0: none. Short runs leave no time to do without it. */
     int victim() {
-        boolean none = trouble.lasting() == Lasting.NOTHING || endNanos < LONG_RUN_NANOS;
+        boolean none = trouble.lasting() == Lasting.NOTHING || endNanos < LONG_RUN_NANOS || members < 3;
         return none ? 0 : (int) (1 + seed % members);
     }
 

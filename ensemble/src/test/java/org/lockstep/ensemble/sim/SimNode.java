@@ -43,6 +43,7 @@ final class SimNode {
     private CarryOver carried = CarryOver.NONE;
     private Input.LowDisk lowDisk = new Input.LowDisk(false, false);
     private boolean dead;
+    private boolean skipsCheckpoints;
     private boolean servesOutside;
     private long clockOffset;
     private long tickAt;
@@ -125,6 +126,11 @@ final class SimNode {
     void setLowDisk(boolean leavesView, boolean stopsFollowing) {
         lowDisk = new Input.LowDisk(leavesView, stopsFollowing);
         input(process, mine -> mine.handle(lowDisk));
+    }
+
+    /** From now on its state on disk stays as it is, so it cannot reveal what a log has lost. */
+    void skipCheckpoints() {
+        skipsCheckpoints = true;
     }
 
     void hangFlushes() {
@@ -662,7 +668,7 @@ final class SimNode {
     private void apply(History next) {
         applied = next;
         simulation.checker().onDelivered(self, next.position().viewId(), next);
-        if (simulation.random().nextInt(20) == 0) {
+        if (simulation.random().nextInt(20) == 0 && !skipsCheckpoints) {
             checkpoint();
         }
     }

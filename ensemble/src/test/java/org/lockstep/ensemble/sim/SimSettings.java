@@ -56,6 +56,11 @@ final class SimSettings {
                 : options;
     }
 
+    /** From that server's next start on. */
+    void setPolicy(int serverId, FsyncPolicy policy) {
+        policies[serverId] = policy;
+    }
+
     /** That server has standby=true from its next start on. */
     void pin(int serverId) {
         pinnedId = serverId;

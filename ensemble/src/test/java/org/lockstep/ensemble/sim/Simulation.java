@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.MemberId;
@@ -165,6 +166,10 @@ final class Simulation {
                 throw new SimulationFailure("server " + i + " never answers a read\n" + states());
             }
         }
+        return result();
+    }
+
+    Result result() {
         return new Result(hash, checker.acknowledgements(), checker.views(), checker.restarts(), checker.cuts(),
                 nodes[1].applied().count, sequence);
     }
@@ -202,12 +207,21 @@ final class Simulation {
     }
 
     void runUntil(long time) {
+        runUntil(time, () -> false);
+    }
+
+    /** Stops early, and returns true, after the first event that leaves {@code condition} true. */
+    boolean runUntil(long time, BooleanSupplier condition) {
         while (!events.isEmpty() && events.peek().at() <= time) {
             Event event = events.poll();
             now = event.at();
             event.action().run();
+            if (condition.getAsBoolean()) {
+                return true;
+            }
         }
         now = time;
+        return false;
     }
 
     private void endFaults() {
@@ -221,7 +235,7 @@ final class Simulation {
         after(500 * SimConfig.MILLI, () -> {
             network.heal();
             network.connectAll();
-            victim = allDisksServe() && !hasOlderCopy() ? config.victim() : 0;
+            victim = config.victim() != 0 && canDoWithout(config.victim()) ? config.victim() : 0;
             suffer();
         });
     }
@@ -262,9 +276,10 @@ final class Simulation {
     private boolean hasNewestVoters() {
         Roster newest = SimRoster.at(checker.order()).newest();
         ViewRecord last = checker.lastDecided();
-        return last != null && last.members().size() == last.voters().size()
+        List<Integer> expected = voterIds().stream().filter(serverId -> serverId != victim).toList();
+        return last != null && last.members().size() == expected.size()
                 && (newest == null || last.rosterVersion() == newest.version() && voterIds().equals(newest.voterIds()))
-                && voterIds().stream().allMatch(serverId -> last.equals(nodes[serverId].view()));
+                && expected.stream().allMatch(serverId -> last.equals(nodes[serverId].view()));
     }
 
     /** Whether all that need work live in one view, and the observers and guests serve. */
@@ -319,24 +334,33 @@ final class Simulation {
         return out.toString();
     }
 
-    /** Whether every server's disk is listed in the last view, holds it, and can be read. */
-    boolean allDisksServe() {
-        ViewRecord last = checker.lastDecided();
-        for (int i = 1; i <= config.members(); i++) {
-            SimDisk disk = nodes[i].disk();
-            if (last == null || disk.recover().damaged() || !last.listsDisk(i, disk.diskId) || disk.installed() == null) {
-                return false;
-            }
-        }
-        return true;
+    /** Whether the other intact disks are a majority of the voters, and of those that were asked for last. */
+    boolean canDoWithout(int serverId) {
+        Roster newest = config.changesVoters() ? SimRoster.at(checker.order()).newest() : null;
+        return checker.lastDecided() != null && hasMajorityWithout(serverId, voterIds())
+                && (newest == null || hasMajorityWithout(serverId, newest.voterIds()));
     }
 
-    /** Whether a lying disk has lost the last view, or writes that its state has. Until it is repaired, no second disk may fail. */
-    private boolean hasOlderCopy() {
+    /** Whether the first servers, and all voters that have caught up since, have their disks. */
+    boolean allDisksServe() {
         ViewRecord last = checker.lastDecided();
-        return config.trouble().faults().contains(Fault.LYING_DISK) && last.members().stream()
-                .anyMatch(member -> nodes[member.serverId()].disk().installed().viewId() < last.viewId()
-                        || nodes[member.serverId()].disk().isBehindState());
+        return last != null && last.voters().stream().filter(voter -> voter.hasDisk() || voter.serverId() <= config.members())
+                .allMatch(voter -> hasIntactDisk(voter.serverId()));
+    }
+
+    private boolean hasMajorityWithout(int serverId, List<Integer> voterIds) {
+        return voterIds.stream().filter(other -> other != serverId && hasIntactDisk(other)).count() > voterIds.size() / 2;
+    }
+
+    /** A disk that has lied counts as lost until it has the last view again, and all the writes that its state has. */
+    private boolean hasIntactDisk(int serverId) {
+        ViewRecord last = checker.lastDecided();
+        SimDisk disk = nodes[serverId].disk();
+        if (disk.recover().damaged() || !last.listsDisk(serverId, disk.diskId) || disk.installed() == null) {
+            return false;
+        }
+        return !config.trouble().faults().contains(Fault.LYING_DISK) || last.memberOn(serverId) == null
+                || disk.installed().viewId() >= last.viewId() && !disk.isBehindState();
     }
 
     /** Whether the disk of {@code member} holds the base of {@code view}, or what is to be cut to it. */

@@ -20,7 +20,8 @@ public final class SimulatorMain {
     private boolean focus;
     private boolean sound;
     private int servers;
-    private long seconds = 30;
+    /** Null for the run's usual length. */
+    private Long nanos;
     private double hours = Double.MAX_VALUE;
     private PlantedBug bug = PlantedBug.NONE;
     private long done;
@@ -51,7 +52,7 @@ public final class SimulatorMain {
             case "--from" -> from = Long.parseLong(words.next());
             case "--count" -> count = Long.parseLong(words.next());
             case "--step" -> step = Long.parseLong(words.next());
-            case "--seconds" -> seconds = Long.parseLong(words.next());
+            case "--seconds" -> nanos = Long.parseLong(words.next()) * SimConfig.SECOND;
             case "--bug" -> bug = bugNamed(words.next());
             case "--hours" -> {
                 hours = Double.parseDouble(words.next());
@@ -103,6 +104,7 @@ public final class SimulatorMain {
     }
 
     private void run() {
+        Simulation.DEFAULT_TRACE.set(trace ? out : null);
         long begun = System.nanoTime();
         double nextProgressHours = PROGRESS_HOURS;
         for (long seed = from; seed < from + count * step && !(stop && failed > 0); seed += step) {
@@ -114,10 +116,7 @@ public final class SimulatorMain {
                 nextProgressHours += PROGRESS_HOURS;
                 say("so far", begun);
             }
-            SimConfig config = servers == 0 ? SimConfig.of(seed, bug, seconds * SimConfig.SECOND)
-                    : SimConfig.changing(seed, servers, bug, seconds * SimConfig.SECOND);
-            SimConfig chosen = focus ? config.focused() : config;
-            run(sound ? chosen.without() : chosen);
+            run(seed);
         }
         say("end", begun);
     }
@@ -131,18 +130,33 @@ public final class SimulatorMain {
                 when, done, from, bug, failed, acknowledged, views, (System.nanoTime() - begun) / 1e9, spentHours() * 3600);
     }
 
-    private void run(SimConfig config) {
+    private Simulation.Result simulate(long seed) {
+        PlantedBug planted = sound ? PlantedBug.NONE : bug;
+        PlantedBugTest.Expected focused = focus ? PlantedBugTest.expected(bug) : null;
+        if (focused != null) {
+            return focused.scenario() instanceof Burst burst && nanos != null
+                    ? new Simulation(burst.config(seed, planted, nanos)).run() : focused.scenario().run(seed, planted);
+        }
+        long endNanos = nanos == null ? 30 * SimConfig.SECOND : nanos;
+        SimConfig config = servers == 0 ? SimConfig.of(seed, planted, endNanos) : SimConfig.changing(seed, servers, planted, endNanos);
+        if (count == 1 && !trace) {
+            out.println(config);
+        }
+        return new Simulation(config).run();
+    }
+
+    private void run(long seed) {
         done++;
         try {
-            Simulation.Result result = new Simulation(config, trace ? out : null).run();
+            Simulation.Result result = simulate(seed);
             acknowledged += result.acknowledged();
             views += result.views();
             if (count == 1) {
-                out.println(config + "\n" + result);
+                out.println(result);
             }
         } catch (RuntimeException e) {
             failed++;
-            out.println("FAILED seed " + config.seed() + " " + config.policy() + " of " + config.members() + ": " + e);
+            out.println("FAILED seed " + seed + ": " + e);
             if (count == 1 || !(e instanceof SimulationFailure)) {
                 e.printStackTrace(out);
             }

@@ -18,7 +18,6 @@ import org.lockstep.fsync.FsyncPolicy;
 @Tag("slow")
 class SpareSimulationTest {
     private static final long SEEDS = Long.getLong("sim.spareSeeds", 3);
-    private static final long SEARCH_SEEDS = 20;
     private static final int WINDOW_BYTES = 1024;
 
     /** Five windows, each of which may end with a slot that does not fit. */
@@ -37,9 +36,7 @@ class SpareSimulationTest {
     void theSimulatorFindsASpareThatIsFarBehind() {
         PlantedCore.with(PlantedBug.LAGGING_SPARE_COUNTED)
                 .assertFinds(
-                        "counts on a spare that lacks",
-                        SEARCH_SEEDS,
-                        seed -> run(seed, PlantedBug.LAGGING_SPARE_COUNTED));
+                        "counts on a spare that lacks", SEEDS, seed -> run(seed, PlantedBug.LAGGING_SPARE_COUNTED));
     }
 
     static void run(long seed, PlantedBug bug) {
