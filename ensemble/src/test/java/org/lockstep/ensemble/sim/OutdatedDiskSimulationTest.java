@@ -53,11 +53,15 @@ class OutdatedDiskSimulationTest {
         SimDisk secondCopy = outdatedCopy(second, random);
         outage.runUntil(() -> isAhead(standby, firstCopy) && isAhead(standby, secondCopy));
         outage.runFor(random.nextLong(SECOND));
+        boolean secondIsIntact = !standbyCoordinates && random.nextInt(4) > 0;
+        // Some server must keep each acknowledged write, or no protocol could.
+        outage.runUntil(() ->
+                secondIsIntact || outage.simulation.checker().acknowledged().isPrefixOf(standby.applied()));
         second.kill(false);
         first.restoreDisk(firstCopy);
         first.start();
 
-        if (!standbyCoordinates && random.nextInt(4) > 0) {
+        if (secondIsIntact) {
             outage.runFor(BEYOND_RESTART_GRACE_NANOS);
             second.start();
             outage.requireWrites(10 * SECOND, SECOND);
