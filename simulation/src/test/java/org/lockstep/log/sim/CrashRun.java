@@ -8,11 +8,8 @@ import java.util.Comparator;
 import java.util.Random;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
-import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.sim.LevelPlan;
-import org.lockstep.files.DataDirectoryException;
-import org.lockstep.files.DiskSpace;
 
 /**
  * One seed of the crash test: a series of processes on one data directory. Each ends in a kill or a power loss, some
@@ -55,68 +52,43 @@ public final class CrashRun implements ToLongBiFunction<Long, LevelPlan> {
     }
 
     private static long run(Random random, LevelPlan plan, Path scratch) throws IOException {
-        Workload workload = new Workload(random, plan);
-        VolatileDisk disk = new VolatileDisk(random, Files.createDirectory(scratch.resolve("deleted")));
-        Scheduler scheduler = new Scheduler(random);
-        boolean getsTables = plan.lastLevel() >= SharedSettings.LEVEL_TABLES;
-        History history = new History(new ExpectedState(getsTables && random.nextInt(3) == 0));
-        Path dataDir = scratch.resolve("data");
-        FileCalls.attach(disk, scheduler);
-        DataDirectory.open(dataDir, workload.options(), "boot-0").close();
-        disk.fsyncAll();
-        int boots = 0;
-        long recoveries = 0;
+        StorageMachine machine = new StorageMachine(random, plan, scratch);
+        Workload workload = machine.workload;
         int firstRestoring = PROCESSES + STOPPING_PROCESSES - 1;
         int lastProcess =
                 firstRestoring + (plan.lastLevel() >= SharedSettings.LEVEL_HISTORIES ? RESTORING_PROCESSES : 0);
         for (int i = 0; i <= lastProcess; i++) {
             boolean last = i == lastProcess;
             boolean mustRecover = last || i == firstRestoring; // checks the last orderly stop
-            boolean crashesEarly = !mustRecover && workload.has(StorageFault.CRASH_DURING_RECOVERY) && random.nextInt(3) == 0;
+            boolean crashesEarly =
+                    !mustRecover && workload.has(StorageFault.CRASH_DURING_RECOVERY) && random.nextInt(3) == 0;
             boolean aims = !mustRecover && workload.has(StorageFault.AIMED_CRASH) && random.nextInt(3) > 0;
-            scheduler.reset(crashesEarly ? 1 + random.nextInt(40) : Long.MAX_VALUE, aims);
-            disk.setFreeBytes(mustRecover ? Long.MAX_VALUE : workload.freeBytes());
-            try (StorageProcess process = new StorageProcess(random, workload, disk, scheduler, history)) {
-                try {
-                    process.recover(dataDir, "boot-" + boots);
-                    recoveries++;
-                    scheduler.crashAt(last ? 1 : lifetime(random));
-                    if (i >= firstRestoring && !last) {
-                        process.runRestores();
-                    } else if (i >= PROCESSES - 1 && !last) {
-                        process.runUntilStop();
-                    } else {
-                        process.runUntilCrash();
-                    }
-                } catch (RuntimeException e) {
-                    scheduler.fail(e);
+            machine.scheduler.reset(crashesEarly ? 1 + random.nextInt(40) : Long.MAX_VALUE, aims);
+            machine.disk.setFreeBytes(mustRecover ? Long.MAX_VALUE : workload.freeBytes());
+            boolean fsyncsFail = !mustRecover && workload.has(StorageFault.FAILED_FSYNC) && random.nextInt(4) == 0;
+            machine.disk.failFsync(fsyncsFail ? 1 + random.nextInt(60) : Long.MAX_VALUE);
+            boolean restores = i >= firstRestoring && !last;
+            boolean stops = i >= PROCESSES - 1 && !last;
+            machine.runProcess(process -> {
+                machine.scheduler.crashAt(last ? 1 : lifetime(random));
+                if (restores) {
+                    process.runRestores();
+                } else if (stops) {
+                    process.runUntilStop();
+                } else {
+                    process.runUntilCrash();
                 }
-            }
-            disk.closeFiles();
-            requireExcused(scheduler.failure(), disk);
+            });
             if (workload.has(StorageFault.POWER_LOSS) && (!workload.has(StorageFault.KILL) || random.nextBoolean())) {
-                disk.losePower();
-                history.log.losePower();
-                boots++;
+                boolean reboots = !workload.has(StorageFault.DETACHED_VOLUME) || random.nextInt(4) > 0;
+                machine.loseUnsynced(VolatileDisk.Loss.RANDOM, reboots);
             }
         }
-        return recoveries;
+        return machine.recoveries();
     }
 
     /** In crash points. Some processes end before they have installed a view. */
     private static int lifetime(Random random) {
         return 1 + random.nextInt(random.nextInt(6) == 0 ? 4 : 100 << random.nextInt(5));
-    }
-
-    /** A process may stop by itself only because the disk is full. */
-    private static void requireExcused(RuntimeException failure, VolatileDisk disk) {
-        boolean isBroken = failure instanceof Violation || failure instanceof DataDirectoryException e && e.isDamage();
-        if (failure != null && (isBroken || !disk.ranFull() && !DiskSpace.isExhaustedBy(rootOf(failure)))) {
-            throw failure;
-        }
-    }
-
-    private static Throwable rootOf(Throwable failure) {
-        return failure.getCause() == null ? failure : rootOf(failure.getCause());
     }
 }

@@ -19,7 +19,7 @@ import org.lockstep.ensemble.sim.SourceEdit;
 @Tag("slow")
 class DiskSpaceTest {
 
-    private static final long MAX_SEEDS_PER_FAULT = 8;
+    private static final long SEEDS = 8;
 
     /** Each removes a safeguard. The symptom is what users would see. */
     enum Fault {
@@ -86,7 +86,7 @@ class DiskSpaceTest {
 
     @Test
     void whatIsAdmittedFitsAndDeletesFreeSpace() throws Exception {
-        check(Long.getLong("space.firstSeed", 1), Long.getLong("space.seeds", 8));
+        check(Long.getLong("space.firstSeed", 1), Long.getLong("space.seeds", SEEDS));
     }
 
     @Test
@@ -100,7 +100,8 @@ class DiskSpaceTest {
     @EnumSource
     void aPlantedFaultIsFound(Fault fault) throws Exception {
         LongUnaryOperator faulty = load(fault.run, fault.edits);
-        for (long seed = 1; seed <= MAX_SEEDS_PER_FAULT; seed++) {
+        long seeds = fault.run == SpaceRun.class ? SEEDS : 1; // those of the tests above
+        for (long seed = 1; seed <= seeds; seed++) {
             try {
                 faulty.applyAsLong(seed);
             } catch (RuntimeException e) {

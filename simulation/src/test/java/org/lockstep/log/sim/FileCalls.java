@@ -61,6 +61,7 @@ public final class FileCalls {
         Runnable completion = disk.beginFsync(channel);
         crashPoint();
         channel.size(); // fails if another thread has closed the file meanwhile
+        disk.countFsync();
         completion.run();
         crashPoint();
     }

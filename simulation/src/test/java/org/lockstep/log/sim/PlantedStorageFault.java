@@ -2,41 +2,54 @@ package org.lockstep.log.sim;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.lockstep.ensemble.core.SharedSettings;
-import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.ensemble.sim.SourceEdit;
 
 /** Bugs in the storage code that the crash test must find, each with the symptom that must expose it. */
 enum PlantedStorageFault {
     /** Release 75ac7951 had this one: the later records of a batch overwrite its first. */
-    TAIL_IGNORES_THE_CURRENT_BATCH("acknowledged slot .* is lost", ignoringTheCurrentBatch(false)),
+    TAIL_IGNORES_THE_CURRENT_BATCH(
+            CrashScript.BATCH_OUTGROWS_THE_WRITE_AHEAD_FILES,
+            "acknowledged slot .* is lost",
+            ignoringTheCurrentBatch(false)),
     /** And this one: a segment that the current batch has filled is left out of recovery. */
-    SEGMENT_IGNORES_THE_CURRENT_BATCH("acknowledged slot .* is lost|damaged the log", ignoringTheCurrentBatch(true)),
+    SEGMENT_IGNORES_THE_CURRENT_BATCH(
+            CrashScript.FOLD_DURING_A_BATCH,
+            "acknowledged slot .* is lost|damaged the log",
+            ignoringTheCurrentBatch(true)),
     REFERENCE_FOLDED_BEFORE_ITS_FSYNC(
-            "damaged the log", edit("log/order/UnfoldedSlots", "takeWhile(openSegments::mayFold).", "")),
+            CrashScript.FOLD_BEFORE_THE_FSYNC,
+            "damaged the log",
+            edit("log/order/UnfoldedSlots", "takeWhile(openSegments::mayFold).", "")),
     SEGMENT_CREATED_WITHOUT_A_DIRECTORY_FSYNC(
-            "damaged the log", edit("log/order/OpenSegments", "DurableFiles.syncDirectory(directory.logPath());", "")),
+            CrashScript.FOLD_BEFORE_THE_FSYNC,
+            "damaged the log",
+            edit("log/order/OpenSegments", "DurableFiles.syncDirectory(directory.logPath());", "")),
     RECOVERED_SLOTS_NOT_FSYNCED(
+            CrashScript.POWER_LOSS_AFTER_A_RECOVERY,
             "acknowledged slot .* is lost",
             edit("log/order/Tail", "file.writeAgain();", "file.endBytes();"),
             edit("log/order/Tail", "file.flush();", "")),
     CHECKPOINT_POSITION_COMMITTED_LATER(
-            oldEngine(),
+            CrashScript.LMDB_CHECKPOINT,
             "znode .* is wrong",
             edit("store/legacy/LmdbState", "changes.run(txn);", "changes.run(txn); }); commit(txn -> {")),
     DELTAS_DROPPED_EARLY_ON_A_SHORT_DISK(
-            oldEngine(),
+            CrashScript.DELTAS_ON_A_LOW_DISK,
             "znode .* is wrong",
             edit("store/legacy/Deltas", "current.remaining() == 0", "current.remaining() == 0 || diskIsShort")),
     /** The rule stops the server before anything is lost. */
     TAIL_REUSED_WITHOUT_ASKING(
-            "refusing to give up", edit("log/order/Tail", "endBytes() > 0 && isOtherFree()", "endBytes() > 0")),
+            CrashScript.BATCH_OUTGROWS_THE_WRITE_AHEAD_FILES,
+            "refusing to give up",
+            edit("log/order/Tail", "endBytes() > 0 && isOtherFree()", "endBytes() > 0")),
     SEGMENT_SEALED_WITHOUT_ASKING(
+            CrashScript.FOLD_DURING_A_BATCH,
             "refusing to give up",
             edit("log/order/OpenSegments", "!disk.reuseRule().hasPendingSlots(segment.file)", "true")),
     SEGMENT_FREED_WITHOUT_ASKING(
             "refusing to give up", edit("log/order/OpenSegments", "disk.reuseRule().isReferenced(end)", "false")),
     VIEW_STAGED_BEFORE_ITS_SLOTS(
+            CrashScript.STAGED_VIEW,
             "lacks a part of its base",
             edit(
                     "log/order/LogCopy",
@@ -45,33 +58,45 @@ enum PlantedStorageFault {
                             + " disk.append(disk.copy(), missing(range.slots(), end), whole ?")),
     /** Releases up to 0.5.0 had this one. */
     COPY_KEEPS_A_LOST_SLOT(
-            "was cut off or dropped, and is back", edit("log/order/LogCopy", "!range.cutsOff(end)", "true")),
+            CrashScript.STAGED_VIEW,
+            "was cut off or dropped, and is back",
+            edit("log/order/LogCopy", "!range.cutsOff(end)", "true")),
     RESTORE_OVERLOOKS_THE_WRITE_AHEAD_FILES(
+            CrashScript.RESTORES,
             "acknowledged slot .* is lost",
             edit("log/order/LmdbLog", "startOf(view.baseViewId())", "startOf(view.viewId() - 1)")),
     SKIPPED_VIEW_STAYS_IN_THE_LOG(
+            CrashScript.RESTORES,
             "does not continue view",
             edit("log/order/MemberRecords", "bytes.put(viewName(skipped.viewId()), null)", "{}")),
     PROPOSALS_WITH_DIFFERENT_BASES_SHARE_SLOTS(
+            CrashScript.RESTORES,
             "acknowledged slot .* is lost|is back",
             edit("log/order/LogCopy", " || stagedBase() != value.baseViewId()", "")),
     LOG_MARKED_WITHOUT_AN_FSYNC(
+            CrashScript.VIEW_AFTER_AN_ORDERLY_STOP,
             "acknowledged slot .* is lost",
             edit("log/order/LmdbLog", "flushAll();\n                ViewRecord", "ViewRecord")),
     LOG_MARKED_BY_A_LATER_PROCESS(
-            "its writer has not closed it", edit("log/order/LmdbLog", "writer.equals(installedAs)", "true")),
+            CrashScript.VIEW_AFTER_AN_ORDERLY_STOP,
+            "its writer has not closed it",
+            edit("log/order/LmdbLog", "writer.equals(installedAs)", "true")),
     /** Older releases do not delete the mark either. */
     MARK_OF_AN_EARLIER_VIEW_COUNTS(
+            CrashScript.VIEW_AFTER_AN_ORDERLY_STOP,
             "its writer has not closed it",
             edit(
                     "log/order/MemberRecords",
                     " && mark.position().viewId() == viewId ? Trim.of(mark.lastIndexes())",
                     " ? Trim.nothing(installed.members().size())")),
-    TABLE_NOT_FSYNCED("table is damaged", edit("store/table/FileOutput", "channel.force(true);", "")),
+    TABLE_NOT_FSYNCED(
+            CrashScript.CHECKPOINT, "table is damaged", edit("store/table/FileOutput", "channel.force(true);", "")),
     MANIFEST_RENAMED_BEFORE_NEW_NAMES_ARE_DURABLE(
+            CrashScript.CHECKPOINT_WITH_REORDERED_NAMES,
             "is damaged: it is missing",
             edit("store/lsm/Manifest", "DurableFiles.syncDirectory(names.directory());", "")),
     MANIFEST_RENAMED_WITHOUT_A_DIRECTORY_FSYNC(
+            CrashScript.CHECKPOINT,
             "the state is at|it is missing",
             edit(
                     "files/DurableFiles",
@@ -82,62 +107,65 @@ enum PlantedStorageFault {
             edit("store/lsm/Versions", "Manifest.write(", "replace(next); deleteUnused(); Manifest.write(")),
     RUN_DROPPED_BEFORE_EVERY_RANGE_HAS_MERGED_IT("znode .* is wrong", edit("store/lsm/Version", ".min()", ".max()")),
     COMBINED_RUN_LOSES_DELETIONS(
+            CrashScript.SMALL_RUNS_ON_A_LARGE_BASE,
             "znode .* is wrong",
             edit("store/lsm/RunMerge", "out.add(entry);", "if (!entry.isDeleted()) { out.add(entry); }")),
-    FETCH_KEEPS_ITS_FILES("a fetch has left a trace", edit("store/lsm/TableFetches", "pin.endRead();", "")),
-    MOVING_VALUES_LOSES_THE_POSITION("the state is at", edit("store/lsm/ValueCleaner", "version.mark()", "null")),
+    FETCH_KEEPS_ITS_FILES(
+            CrashScript.SMALL_RUNS_ON_A_LARGE_BASE,
+            "a fetch has left a trace",
+            edit("store/lsm/TableFetches", "pin.endRead();", "")),
+    MOVING_VALUES_LOSES_THE_POSITION(
+            CrashScript.OVERWRITTEN_LARGE_VALUES,
+            "the state is at",
+            edit("store/lsm/ValueCleaner", "version.mark()", "null")),
     RECEIVED_TABLES_DELETED_AS_LEFTOVERS(
-            "a received state is lost", edit("store/lsm/TableFiles", "!imported.contains(file)", "true")),
+            CrashScript.RECEIVED_STATE,
+            "a received state is lost",
+            edit("store/lsm/TableFiles", "!imported.contains(file)", "true")),
     STATE_DISCARDED_BEFORE_A_BLANK_ONE_EXISTS(
+            CrashScript.DISCARDED_STATE,
             "state.manifest is damaged.*missing",
             edit(
                     "store/StateFiles",
                     "directory.requireStateClosed();",
                     "Files.deleteIfExists(directory.manifestFile()); TableFiles.writeBlankManifest(directory);")),
     PLACEHOLDER_DELETED_BEFORE_THE_STATE_EXISTS(
+            CrashScript.FIRST_STATE,
             "state.manifest is damaged.*missing",
             edit(
                     "store/StateFiles",
                     "createBlank(directory);",
                     "deletePlaceholder(directory); createBlank(directory);")),
     FIRST_STATE_CREATED_IN_PLACE(
-            oldEngine(),
+            CrashScript.FIRST_LMDB_STATE,
             "state.mdb (is damaged|belongs to a different)",
             edit("store/StateFiles", "Path.of(directory.stateFile() + \".new\")", "directory.stateFile()")),
     MIGRATION_SKIPS_CHECKPOINTS(
-            migrating(),
+            CrashScript.CHECKPOINTS_DURING_A_MIGRATION,
             "the state is at|znode .* is wrong",
             edit("store/Migration", "running.store().writeWithoutMerging(checkpoint);", "")),
     OLD_STATE_DELETED_BEFORE_THE_MANIFEST_IS_DURABLE(
-            migrating(),
+            CrashScript.END_OF_A_MIGRATION,
             "state.manifest is damaged.*missing",
             edit(
                     "store/lsm/TableStore",
                     "versions.publish(directory.manifestFile())",
                     "{ TableFiles.deleteLmdbState(directory); versions.publish(directory.manifestFile()); }"));
 
-    /** The feature levels of every seed that is tried. */
-    final LevelPlan plan;
+    /** Null for a bug that the random seeds must find. */
+    final CrashScript script;
 
     final String symptom;
     final List<SourceEdit> edits;
 
     PlantedStorageFault(String symptom, SourceEdit... edits) {
-        this(LevelPlan.NEWEST, symptom, edits);
+        this(null, symptom, edits);
     }
 
-    PlantedStorageFault(LevelPlan plan, String symptom, SourceEdit... edits) {
-        this.plan = plan;
+    PlantedStorageFault(CrashScript script, String symptom, SourceEdit... edits) {
+        this.script = script;
         this.symptom = symptom;
         this.edits = List.of(edits);
-    }
-
-    private static LevelPlan oldEngine() {
-        return LevelPlan.at(SharedSettings.LEVEL_REPLICATED);
-    }
-
-    private static LevelPlan migrating() {
-        return new LevelPlan(oldEngine().start(), true);
     }
 
     /** The rule looks at the slots on the heap, which get there only when their whole batch is written. */

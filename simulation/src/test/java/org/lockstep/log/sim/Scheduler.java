@@ -37,6 +37,8 @@ final class Scheduler {
     private final List<SimulatedThread> threads = new ArrayList<>();
     private double switchProbability;
     private long pointsUntilCrash = Long.MAX_VALUE;
+    private long pointsUntilInterruption;
+    private Runnable interruption;
     private boolean aims;
     private RuntimeException failure;
 
@@ -51,6 +53,7 @@ final class Scheduler {
      */
     void reset(long crashPoint, boolean aimed) {
         aims = aimed;
+        pointsUntilInterruption = 0;
         threads.clear();
         failure = null;
         switchProbability = random.nextDouble();
@@ -59,6 +62,12 @@ final class Scheduler {
 
     void crashAt(long crashPoint) {
         pointsUntilCrash = crashPoint;
+    }
+
+    /** Runs {@code event} at this crash point, on the thread that reaches it. */
+    void interruptAt(long crashPoint, Runnable event) {
+        pointsUntilInterruption = crashPoint;
+        interruption = event;
     }
 
     /** One time in {@code odds}, moves the crash to one of the next few points. */
@@ -91,6 +100,9 @@ final class Scheduler {
     }
 
     void crashPoint() {
+        if (!hasCrashed() && --pointsUntilInterruption == 0) {
+            interruption.run();
+        }
         Fiber fiber = Fiber.current();
         if (fiber != null && !hasCrashed() && random.nextDouble() < switchProbability) {
             fiber.await(() -> true);

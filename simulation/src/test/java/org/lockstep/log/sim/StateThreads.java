@@ -78,6 +78,13 @@ final class StateThreads implements AutoCloseable {
 
     /** As a server does whose disk has no space for two states. The copy happens to be of the same position. */
     private void discardAndCopy() {
+        discard();
+        copyIfBlank();
+        open();
+        history.state.verify(state);
+    }
+
+    void discard() {
         close();
         history.isDiscarding = true;
         try {
@@ -85,9 +92,6 @@ final class StateThreads implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        copyIfBlank();
-        open();
-        history.state.verify(state);
     }
 
     private void copyIfBlank() {
@@ -150,7 +154,7 @@ final class StateThreads implements AutoCloseable {
     /** @param stable the position up to which slots may be applied, or null */
     Step nextOnCheckpointThread(Position stable) {
         if (random.nextInt(4) == 0) {
-            state.updateDiskSpace(disk.freeBytes(), disk.freeBytes(), RESERVE_BYTES, 0, 1);
+            reportFreeBytes(disk.freeBytes());
         }
         if (random.nextInt(100) == 0) {
             return new Step(() -> history.state.verify(state), false);
@@ -159,6 +163,26 @@ final class StateThreads implements AutoCloseable {
             return new Step(state::mergeStep, false);
         }
         return isAhead(stable) ? new Step(() -> checkpoint(stable), false) : null;
+    }
+
+    void reportFreeBytes(long bytes) {
+        state.updateDiskSpace(bytes, bytes, RESERVE_BYTES, 0, 1);
+    }
+
+    void markFeatureLevel(int level) {
+        directory.markFeatureLevel(level);
+    }
+
+    void mergeStep() {
+        state.mergeStep();
+        history.state.verify(state);
+    }
+
+    void mergeAll() {
+        for (int steps = 0; state.isMergeDue(); steps++) {
+            Violation.require(steps < 1000, "merges do not end");
+            mergeStep();
+        }
     }
 
     /** Runs the fetch that was made the last time, perhaps for files or a state that are gone by now. */
@@ -174,7 +198,7 @@ final class StateThreads implements AutoCloseable {
         return stable != null && stable.compareTo(history.state.position()) > 0;
     }
 
-    private void checkpoint(Position stable) {
+    void checkpoint(Position stable) {
         List<Slot> slots = history.log.between(history.state.position(), stable);
         Slot last = slots.get(Math.min(slots.size(), workload.maxSlotsPerCheckpoint()) - 1);
         history.nextState = history.stateAt(last.position());
@@ -186,12 +210,12 @@ final class StateThreads implements AutoCloseable {
     /** Some processes receive another server's state, which the next process activates. */
     Step nextOnTransferThread(Position stable) {
         if (history.received != null && workload.risesNow()) { // the migration competes with a received state.mdb
-            return new Step(() -> directory.markFeatureLevel(workload.level()), true);
+            return new Step(() -> markFeatureLevel(workload.level()), true);
         }
         return awaitsTransfer && isAhead(stable) ? new Step(() -> receive(stable), false) : null;
     }
 
-    private void receive(Position end) {
+    void receive(Position end) {
         history.received = history.stateAt(end);
         history.transfer = Transfer.BEGUN;
         List<byte[]> chunks = history.received.chunks(1 << 10 << random.nextInt(8));

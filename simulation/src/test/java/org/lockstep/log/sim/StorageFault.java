@@ -9,6 +9,9 @@ enum StorageFault {
     /** A crash that keeps the page cache. */
     KILL,
     POWER_LOSS,
+    /** Some power losses hit only the volume, so the boot id does not reveal them. */
+    DETACHED_VOLUME,
+    FAILED_FSYNC,
     CRASH_DURING_RECOVERY,
     /** A crash just after a rare operation, such as a rename. */
     AIMED_CRASH,

@@ -35,6 +35,8 @@ import org.lockstep.log.sim.Scheduler.Step;
  * server's main, log, fold, checkpoint and transfer threads do.
  */
 final class StorageProcess implements TailMedium, AutoCloseable {
+    private static final int MAX_CUT_INDEXES = 7;
+
     private final Random random;
     private final Workload workload;
     private final VolatileDisk disk;
@@ -63,6 +65,7 @@ final class StorageProcess implements TailMedium, AutoCloseable {
         directory = DataDirectory.open(dataDir, workload.options(), bootId);
         log = LmdbLog.openMember(
                 directory, workload.configuredPolicy(), workload.options(), new MetricRegistry(), this);
+        log.onFailure(scheduler::fail);
         Violation.require(!log.recovered().damaged(), "a crash has damaged the log");
         if (history.nextView != null && history.nextView.equals(log.installed())) {
             history.installed();
@@ -101,7 +104,6 @@ final class StorageProcess implements TailMedium, AutoCloseable {
 
     /** Perhaps writes in a new view, and then stops in an orderly way, unless it crashes first. */
     void runUntilStop() {
-        log.onFailure(scheduler::fail);
         if (random.nextInt(3) > 0) {
             installView();
             for (int batches = random.nextInt(4); batches > 0; batches--) {
@@ -109,6 +111,10 @@ final class StorageProcess implements TailMedium, AutoCloseable {
             }
         }
         scheduler.crashAt(1 + random.nextInt(12));
+        stop();
+    }
+
+    void stop() {
         boolean isWriter = lastIndexes != null;
         history.isClosing |= isWriter;
         if (history.view != null) {
@@ -122,8 +128,7 @@ final class StorageProcess implements TailMedium, AutoCloseable {
 
     /** Installs views as after restarts from restored disks, and writes in them, unless it crashes first. */
     void runRestores() {
-        log.onFailure(scheduler::fail);
-        skipsViews = workload.level() >= SharedSettings.LEVEL_HISTORIES;
+        skipViews();
         scheduler.crashAt(1 + random.nextInt(60));
         for (int views = 0; views < 2; views++) {
             installView();
@@ -131,6 +136,23 @@ final class StorageProcess implements TailMedium, AutoCloseable {
         }
         scheduler.crashAt(1);
         fsyncAll(log::flushAll);
+    }
+
+    /** Makes all further views restores, if the feature level has them. */
+    void skipViews() {
+        skipsViews = workload.level() >= SharedSettings.LEVEL_HISTORIES;
+    }
+
+    StateThreads state() {
+        return state;
+    }
+
+    /** Wakes the fold thread, and does its work. */
+    void fold() {
+        log.checkpointSkipped();
+        while (!foldTasks.isEmpty()) {
+            foldTasks.remove().run();
+        }
     }
 
     /** A view that counts as staged must have all of its base in the copy. */
@@ -171,7 +193,6 @@ final class StorageProcess implements TailMedium, AutoCloseable {
     }
 
     void runUntilCrash() {
-        log.onFailure(scheduler::fail);
         scheduler.addThread(this::nextOnMainThread);
         scheduler.addThread(this::nextOnLogThread);
         scheduler.addThread(() -> foldTasks.isEmpty() ? null : new Step(foldTasks.remove(), true));
@@ -210,8 +231,12 @@ final class StorageProcess implements TailMedium, AutoCloseable {
     }
 
     private void append() {
+        append(workload.batch());
+    }
+
+    void append(List<Integer> sizes) {
         List<Slot> batch = new ArrayList<>();
-        for (int size : workload.batch()) {
+        for (int size : sizes) {
             int rank = random.nextInt(lastIndexes.length);
             lastIndexes[rank] += 1 + random.nextInt(2);
             byte[] payload = new byte[size];
@@ -237,9 +262,13 @@ final class StorageProcess implements TailMedium, AutoCloseable {
             return new Step(this::deleteCheckpointedSlots, false);
         }
         if (!isLazy()) {
-            return new Step(() -> fsyncAll(log::sync), false);
+            return new Step(this::fsync, false);
         }
         return new Step(choice < 3 ? () -> fsyncAll(log::flushAll) : this::fsyncStableSlots, true);
+    }
+
+    void fsync() {
+        fsyncAll(log::sync);
     }
 
     private void fsyncAll(Runnable fsync) {
@@ -263,17 +292,22 @@ final class StorageProcess implements TailMedium, AutoCloseable {
     }
 
     /** Up to here, slots may be applied. Null while there is no view. */
-    private Position lastDurable() {
+    Position lastDurable() {
         return lastIndexes == null ? null : lastStable(Promise.SURVIVES_POWER_LOSS);
     }
 
-    private void deleteCheckpointedSlots() {
+    void deleteCheckpointedSlots() {
         history.deletable = history.oldestState();
         history.log.forgetUpTo(history.deletable);
         log.deleteBelow(history.deletable);
     }
 
-    private void installView() {
+    void stageView() {
+        history.nextView = nextView();
+        copyAndStage(history.nextView);
+    }
+
+    void installView() {
         if (!history.isStaged) {
             history.nextView = nextView();
             if (history.view != null && random.nextInt(skipsViews ? 2 : 5) == 0) {
@@ -323,7 +357,7 @@ final class StorageProcess implements TailMedium, AutoCloseable {
 
     /** An earlier proposal for the same view id, whose base has a slot of a view that {@code view} skips. */
     private void stageRival(ViewRecord view, List<ViewRecord> earlierViews) {
-        ViewRecord skipped = successor();
+        ViewRecord skipped = successor(random.nextBoolean() ? 0 : MAX_CUT_INDEXES);
         List<ViewRecord> views = new ArrayList<>(earlierViews);
         views.add(skipped);
         List<Slot> slots = new ArrayList<>(history.log.baseOf(skipped.baseViewId(), skipped.trim()));
@@ -333,14 +367,14 @@ final class StorageProcess implements TailMedium, AutoCloseable {
     }
 
     private ViewRecord nextView() {
-        ViewRecord next = successor();
+        ViewRecord next = successor(MAX_CUT_INDEXES);
         return skipsViews && history.view != null
                 ? Workload.restore(next, next.viewId() + 2, next.baseViewId(), next.trim())
                 : next;
     }
 
     /** The new view may cut off slots, but none that a state has applied. */
-    private ViewRecord successor() {
+    private ViewRecord successor(int maxCutIndexes) {
         ViewRecord old = history.view;
         Trim cut = Trim.nothing(0);
         if (old != null) {
@@ -349,7 +383,7 @@ final class StorageProcess implements TailMedium, AutoCloseable {
                     .toArray();
             Position applied = history.applied;
             for (int rank = 0; rank < last.length; rank++) {
-                last[rank] -= random.nextInt(2) * random.nextInt(8);
+                last[rank] -= random.nextInt(2) * random.nextInt(maxCutIndexes + 1);
                 last[rank] = Math.max(last[rank], applied.viewId() == old.viewId() ? applied.index() : -1);
             }
             cut = Trim.of(last);

@@ -28,6 +28,14 @@ import java.util.stream.Stream;
 final class VolatileDisk {
     private static final int PAGE_BYTES = 4096;
 
+    /** What is lost of the changes that were not fsynced. */
+    enum Loss {
+        RANDOM,
+        EVERYTHING,
+        /** Only the latest creation, renaming or deletion survives. */
+        ALL_BUT_THE_LAST_NAME
+    }
+
     private interface Undo {
         void run() throws IOException;
     }
@@ -51,6 +59,7 @@ final class VolatileDisk {
     private final List<DirectoryChange> directoryChanges = new ArrayList<>();
     private long freeBytes = Long.MAX_VALUE;
     private boolean ranFull;
+    private long fsyncsUntilFailure = Long.MAX_VALUE;
     private int deletions;
 
     /** @param deletedFiles an empty directory, where deleted files wait for a power loss to bring them back */
@@ -77,6 +86,21 @@ final class VolatileDisk {
     /** Whether a write has failed for lack of space. */
     boolean ranFull() {
         return ranFull;
+    }
+
+    /** Makes one fsync fail: the next one is number 1. */
+    void failFsync(long number) {
+        fsyncsUntilFailure = number;
+    }
+
+    void countFsync() throws IOException {
+        if (--fsyncsUntilFailure == 0) {
+            throw new IOException("Input/output error");
+        }
+    }
+
+    boolean hasFailedFsync() {
+        return fsyncsUntilFailure <= 0;
     }
 
     FileChannel open(Path path, OpenOption... options) throws IOException {
@@ -198,22 +222,26 @@ final class VolatileDisk {
     }
 
     /** No file may be open. */
-    void losePower() throws IOException {
-        loseDirectoryChanges();
+    void loseUnsynced(Loss loss) throws IOException {
+        loseDirectoryChanges(loss);
         for (CachedFile file : files.values()) {
-            file.losePower(survival());
+            file.losePower(loss == Loss.RANDOM ? survival() : () -> false);
         }
     }
 
     /** A journal loses the latest changes. Other file systems keep the order only among the changes of one name. */
-    private void loseDirectoryChanges() throws IOException {
+    private void loseDirectoryChanges(Loss loss) throws IOException {
         boolean inOrder = random.nextInt(3) == 0;
         int journaled = random.nextInt(directoryChanges.size() + 1);
         Set<Path> keptNames = new HashSet<>();
         for (int i = directoryChanges.size() - 1; i >= 0; i--) {
             DirectoryChange change = directoryChanges.get(i);
             boolean reused = change.from != null && Files.exists(change.from); // LMDB creates its files unobserved
-            boolean lost = inOrder ? i >= journaled : random.nextBoolean();
+            boolean lost = switch (loss) {
+                case RANDOM -> inOrder ? i >= journaled : random.nextBoolean();
+                case EVERYTHING -> true;
+                case ALL_BUT_THE_LAST_NAME -> i < directoryChanges.size() - 1;
+            };
             if (lost && !reused && Collections.disjoint(keptNames, change.names())) {
                 change.undo.run();
             } else {

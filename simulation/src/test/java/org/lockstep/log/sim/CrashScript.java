@@ -1,0 +1,192 @@
+package org.lockstep.log.sim;
+
+import java.io.IOException;
+import java.util.Collections;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.sim.LevelPlan;
+import org.lockstep.log.sim.VolatileDisk.Loss;
+
+/** Situations that the random seeds of the crash test rarely reach. {@link ScriptRun} runs them. */
+enum CrashScript {
+    BATCH_OUTGROWS_THE_WRITE_AHEAD_FILES(run -> run.process(server -> {
+        server.installView();
+        write(server, 4, 40_000);
+    })),
+    FOLD_DURING_A_BATCH(run -> run.process(server -> {
+        openSegments(server);
+        run.interleave(() -> server.append(Collections.nCopies(2, 150_000)), () -> {
+            server.fsync();
+            server.fold();
+        });
+        server.fsync();
+    })),
+    FOLD_BEFORE_THE_FSYNC(run -> {
+        run.process(server -> {
+            openSegments(server);
+            server.append(Collections.nCopies(1, 10_000));
+            server.fold();
+        });
+        run.losePower(Loss.EVERYTHING);
+    }),
+    POWER_LOSS_AFTER_A_RECOVERY(run -> {
+        run.process(server -> {
+            server.installView();
+            server.append(Collections.nCopies(3, 100));
+        });
+        run.process(server -> {});
+        run.losePower(Loss.EVERYTHING);
+    }),
+    VIEW_AFTER_AN_ORDERLY_STOP(run -> {
+        run.process(server -> {
+            server.installView();
+            server.append(Collections.nCopies(3, 100));
+            server.stop();
+        });
+        run.losePower(Loss.EVERYTHING);
+        run.process(StorageProcess::installView);
+        run.process(StorageProcess::stop);
+    }),
+    STAGED_VIEW(run -> run.process(server -> {
+        storeFirstState(server);
+        server.deleteCheckpointedSlots();
+        server.installView();
+        write(server, 10, 100);
+        run.crashAtAnyPoint();
+        server.stageView();
+        server.installView();
+    })),
+    RESTORES(run -> {
+        run.process(server -> {
+            server.installView();
+            write(server, 10, 100);
+            server.skipViews();
+            server.installView();
+        });
+        run.process(server -> {
+            server.skipViews();
+            server.installView();
+            write(server, 10, 100);
+            server.stageView();
+        });
+        run.process(StorageProcess::installView);
+    }),
+    FIRST_STATE(CrashScript::createFirstState),
+    FIRST_LMDB_STATE(oldEngine(), CrashScript::createFirstState),
+    LMDB_CHECKPOINT(oldEngine(), run -> interruptCheckpoint(run, Loss.EVERYTHING)),
+    CHECKPOINT(run -> interruptCheckpoint(run, Loss.EVERYTHING)),
+    CHECKPOINT_WITH_REORDERED_NAMES(run -> interruptCheckpoint(run, Loss.ALL_BUT_THE_LAST_NAME)),
+    DELTAS_ON_A_LOW_DISK(
+            oldEngine(),
+            run -> run.process(server -> {
+                server.installView();
+                checkpoint(server, 50, 1500);
+                checkpoint(server, 10, 1500);
+                server.state().reportFreeBytes(100 << 20);
+                checkpoint(server, 1, 10);
+                server.state().mergeAll();
+            })),
+    SMALL_RUNS_ON_A_LARGE_BASE(run -> run.process(server -> {
+        server.installView();
+        for (int i = 0; i < 12; i++) {
+            checkpoint(server, i < 6 ? 10 : 2, i < 6 ? 5000 : 10);
+            server.state().mergeAll();
+        }
+    })),
+    OVERWRITTEN_LARGE_VALUES(run -> run.process(server -> {
+        server.installView();
+        checkpoint(server, 12, 300_000);
+        checkpoint(server, 9, 10);
+        server.state().mergeAll();
+    })),
+    RECEIVED_STATE(run -> run.process(server -> {
+        storeFirstState(server);
+        write(server, 10, 100);
+        server.state().receive(server.lastDurable());
+    })),
+    DISCARDED_STATE(run -> run.process(server -> {
+        storeFirstState(server);
+        run.crashAtAnyPoint();
+        server.state().discard();
+    })),
+    CHECKPOINTS_DURING_A_MIGRATION(
+            oldEngine(),
+            run -> run.process(server -> {
+                beginMigration(server);
+                checkpoint(server, 3, 100);
+                server.state().mergeAll();
+            })),
+    END_OF_A_MIGRATION(
+            oldEngine(),
+            run -> run.process(server -> {
+                beginMigration(server);
+                run.crashAtAnyPoint();
+                server.state().mergeAll();
+            }));
+
+    interface Steps {
+        void run(ScriptRun run) throws IOException;
+    }
+
+    final LevelPlan plan;
+    final Steps steps;
+
+    CrashScript(Steps steps) {
+        this(LevelPlan.NEWEST, steps);
+    }
+
+    CrashScript(LevelPlan plan, Steps steps) {
+        this.plan = plan;
+        this.steps = steps;
+    }
+
+    private static LevelPlan oldEngine() {
+        return LevelPlan.at(SharedSettings.LEVEL_REPLICATED);
+    }
+
+    private static void write(StorageProcess server, int slots, int bytes) {
+        server.append(Collections.nCopies(slots, bytes));
+        server.fsync();
+    }
+
+    private static void checkpoint(StorageProcess server, int slots, int bytes) {
+        write(server, slots, bytes);
+        server.state().checkpoint(server.lastDurable());
+    }
+
+    private static void storeFirstState(StorageProcess server) {
+        server.installView();
+        checkpoint(server, 10, 100);
+    }
+
+    /** The first large slot asks for segments, and the fold thread opens them. */
+    private static void openSegments(StorageProcess server) {
+        server.installView();
+        write(server, 1, 10_000);
+        server.fold();
+    }
+
+    private static void createFirstState(ScriptRun run) throws IOException {
+        run.process(server -> {
+            run.crashAtAnyPoint();
+            server.installView();
+        });
+    }
+
+    private static void interruptCheckpoint(ScriptRun run, Loss loss) throws IOException {
+        run.process(server -> {
+            server.installView();
+            write(server, 10, 100);
+            run.crashAtAnyPoint();
+            server.state().checkpoint(server.lastDurable());
+        });
+        run.losePower(loss);
+    }
+
+    /** Leaves the state copied to tables, which are not checked or published yet. */
+    private static void beginMigration(StorageProcess server) {
+        storeFirstState(server);
+        server.state().markFeatureLevel(LevelPlan.NEWEST.firstLevel());
+        server.state().mergeStep();
+        server.state().mergeStep();
+    }
+}

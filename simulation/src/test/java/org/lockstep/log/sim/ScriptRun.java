@@ -1,0 +1,76 @@
+package org.lockstep.log.sim;
+
+import java.io.IOException;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/**
+ * Runs a {@link CrashScript} without randomness, and checks a last recovery. A script that asks for an event "at any
+ * point" is repeated with the event at each crash point in turn.
+ */
+public final class ScriptRun implements Consumer<String> {
+    /** Selects the durable policy, one member and the largest files, and lets no "one in n" event happen. */
+    private static final class HighestDraws extends Random {
+        HighestDraws() {
+            super(0);
+        }
+
+        @Override
+        public int nextInt(int bound) {
+            return bound - 1;
+        }
+
+        @Override
+        public boolean nextBoolean() {
+            return true;
+        }
+    }
+
+    private StorageMachine machine;
+    private int point;
+    private boolean reachedPoint;
+
+    @Override
+    public void accept(String scriptName) {
+        CrashScript script = CrashScript.valueOf(scriptName);
+        point = 0;
+        do {
+            point++;
+            reachedPoint = false;
+            CrashRun.inScratchDirectory(scratch -> {
+                machine = new StorageMachine(new HighestDraws(), script.plan, scratch);
+                script.steps.run(this);
+                process(server -> {});
+                return machine.recoveries();
+            });
+        } while (reachedPoint);
+    }
+
+    /** Starts a process, and kills it after these steps. */
+    void process(Consumer<StorageProcess> steps) throws IOException {
+        machine.scheduler.reset(Long.MAX_VALUE, false);
+        machine.runProcess(steps.andThen(server -> machine.scheduler.crashAt(0)));
+    }
+
+    void losePower(VolatileDisk.Loss loss) throws IOException {
+        machine.loseUnsynced(loss, true);
+    }
+
+    /** Lets another thread interrupt these steps once, at any point. */
+    void interleave(Runnable steps, Runnable otherThread) {
+        atAnyPoint(otherThread);
+        steps.run();
+        machine.scheduler.interruptAt(Long.MAX_VALUE, () -> {});
+    }
+
+    private void atAnyPoint(Runnable event) {
+        machine.scheduler.interruptAt(point, () -> {
+            reachedPoint = true;
+            event.run();
+        });
+    }
+
+    void crashAtAnyPoint() {
+        atAnyPoint(() -> machine.scheduler.crashAt(0));
+    }
+}

@@ -1,0 +1,77 @@
+package org.lockstep.log.sim;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.function.Consumer;
+import org.lockstep.directory.DataDirectory;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.sim.LevelPlan;
+import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.DiskSpace;
+
+/** A data directory on a {@link VolatileDisk}, on which one process after another recovers, works and crashes. */
+final class StorageMachine {
+    final Workload workload;
+    final VolatileDisk disk;
+    final Scheduler scheduler;
+
+    private final Random random;
+    private final History history;
+    private final Path dataDir;
+    private int boots;
+    private long recoveries;
+
+    StorageMachine(Random random, LevelPlan plan, Path scratch) throws IOException {
+        this.random = random;
+        workload = new Workload(random, plan);
+        disk = new VolatileDisk(random, Files.createDirectory(scratch.resolve("deleted")));
+        scheduler = new Scheduler(random);
+        boolean getsTables = plan.lastLevel() >= SharedSettings.LEVEL_TABLES;
+        history = new History(new ExpectedState(getsTables && random.nextInt(3) == 0));
+        dataDir = scratch.resolve("data");
+        FileCalls.attach(disk, scheduler);
+        DataDirectory.open(dataDir, workload.options(), "boot-0").close();
+        disk.fsyncAll();
+    }
+
+    /** Starts a process, checks what it recovers, and lets it work. The scheduler must have been reset. */
+    void runProcess(Consumer<StorageProcess> work) throws IOException {
+        try (StorageProcess process = new StorageProcess(random, workload, disk, scheduler, history)) {
+            try {
+                process.recover(dataDir, "boot-" + boots);
+                recoveries++;
+                work.accept(process);
+            } catch (RuntimeException e) {
+                scheduler.fail(e);
+            }
+        }
+        disk.closeFiles();
+        requireExcused(scheduler.failure());
+    }
+
+    /** @param reboots false for a volume that loses data while the kernel keeps running */
+    void loseUnsynced(VolatileDisk.Loss loss, boolean reboots) throws IOException {
+        disk.loseUnsynced(loss);
+        history.log.losePower();
+        boots += reboots ? 1 : 0;
+    }
+
+    long recoveries() {
+        return recoveries;
+    }
+
+    /** A process may stop by itself only because the disk is full or has failed. */
+    private void requireExcused(RuntimeException failure) {
+        boolean isBroken = failure instanceof Violation || failure instanceof DataDirectoryException e && e.isDamage();
+        boolean hadError = disk.ranFull() || disk.hasFailedFsync();
+        if (failure != null && (isBroken || !hadError && !DiskSpace.isExhaustedBy(rootOf(failure)))) {
+            throw failure;
+        }
+    }
+
+    private static Throwable rootOf(Throwable failure) {
+        return failure.getCause() == null ? failure : rootOf(failure.getCause());
+    }
+}
