@@ -20,53 +20,47 @@ class AvailabilityTest {
     private static final String CORE = "ensemble/src/main/java/org/lockstep/ensemble/core";
     private static final String NO_WRITES = "no write completes for";
 
-    /** A safeguard, the text that removes it, the violation that must follow, and where the search starts. */
+    /** A safeguard, the text that removes it, and the violation that must follow. */
     enum Removed {
-        ADAPTIVE_DEADLINES(Mode.LASTING_FAULTS, PlantedBug.FIXED_DEADLINES.edits(), NO_WRITES, 109),
-        SLOW_SPARE_JOINS(Mode.LASTING_FAULTS, PlantedBug.SLOW_SPARE_REFUSED.edits(), NO_WRITES, 6),
+        ADAPTIVE_DEADLINES(Mode.SLOW_DISKS, PlantedBug.FIXED_DEADLINES.edits(), NO_WRITES),
+        SLOW_SPARE_JOINS(Mode.SLOW_SPARE, PlantedBug.SLOW_SPARE_REFUSED.edits(), NO_WRITES),
         HUNG_DISK_IS_REPLACED(
-                Mode.LASTING_FAULTS,
+                Mode.HUNG_DISK,
                 CORE + "/election/LagWatch",
                 "private boolean hasHungDisk(int rank) {",
                 "private boolean hasHungDisk(int rank) { if (true) { return false; }",
-                NO_WRITES,
-                90),
+                NO_WRITES),
         BLANK_DISK_HAS_NO_VOTE(
-                Mode.LASTING_FAULTS,
+                Mode.BLANK_MAJORITY,
                 CORE + "/context/Peers",
                 ") && electorate.counts(peer.member) ? 1 : 0",
                 ") && electorate.counts(peer.serverId) ? 1 : 0",
-                "serves without a majority",
-                6),
+                "serves without a majority"),
         PINGS_NEED_A_LEASE(
-                Mode.LASTING_FAULTS,
+                Mode.ISOLATED_MEMBER,
                 "server/replica/src/main/java/org/lockstep/replica/view/FreshReads",
                 "isCertainlyMember() {",
                 "isCertainlyMember() { if (true) { return true; }",
-                "expires \\d+ ms after an answer",
-                176),
+                "expires \\d+ ms after an answer"),
         CUT_COUNTS_THE_STANDBY(
-                Mode.STANDBY_POWER_LOSS, PlantedBug.CUT_IGNORES_STANDBY.edits(), "which the standby had applied", 6),
+                Mode.STANDBY_POWER_LOSS, PlantedBug.CUT_IGNORES_STANDBY.edits(), "which the standby had applied"),
         WRITERS_ARE_SLOWED(
                 Mode.RETURNING_VOTER,
                 "server/replica/src/main/java/org/lockstep/replica/intake/RequestIntake",
                 "pacing.tryPass()",
                 "true",
-                "the voter is not back",
-                1);
+                "the voter is not back");
 
         private final FaultSearch search;
         private final String violation;
-        private final long firstSeed;
 
-        Removed(Mode mode, String file, String original, String faulty, String violation, long firstSeed) {
-            this(mode, List.of(new SourceEdit(Path.of("..", file + ".java"), original, faulty)), violation, firstSeed);
+        Removed(Mode mode, String file, String original, String faulty, String violation) {
+            this(mode, List.of(new SourceEdit(Path.of("..", file + ".java"), original, faulty)), violation);
         }
 
-        Removed(Mode mode, List<SourceEdit> edits, String violation, long firstSeed) {
+        Removed(Mode mode, List<SourceEdit> edits, String violation) {
             this.search = new FaultSearch(mode, edits);
             this.violation = violation;
-            this.firstSeed = firstSeed;
         }
     }
 
@@ -92,6 +86,6 @@ class AvailabilityTest {
     @ParameterizedTest
     @EnumSource
     void theSimulatorFindsTheLossOf(Removed safeguard) throws Exception {
-        safeguard.search.assertDetected(safeguard.violation, safeguard.firstSeed);
+        safeguard.search.assertDetected(safeguard.violation);
     }
 }

@@ -45,6 +45,7 @@ final class CachingClient {
     private long listedZxid;
     private boolean isFilled;
     private boolean cuts = true;
+    private long awayUntil;
     private long comparisons;
     private long resumptions;
 
@@ -57,6 +58,11 @@ final class CachingClient {
     /** From now on it stays connected, and compares often. */
     void calm() {
         cuts = false;
+    }
+
+    void stayAway(long nanos) {
+        cut();
+        awayUntil = world.now() + nanos;
     }
 
     long comparisons() {
@@ -84,7 +90,7 @@ final class CachingClient {
         SimFrontend frontend = simulation
                 .machine(1 + world.random().nextInt(simulation.servers()))
                 .frontend();
-        if (frontend != null) {
+        if (frontend != null && world.now() >= awayUntil) {
             sessionId = isFilled ? sessionId : 0;
             line = new Line(frontend);
             line.sendHandshake(lastZxid, TIMEOUT_MILLIS, sessionId);

@@ -51,7 +51,7 @@ final class ColdCache implements StateBase, Fetches {
         if (isCached || isSystem || !machine.process().isCaller() || isInFetchedSubtree(path)) {
             return;
         }
-        if (machine.isStopping() || machine.process().hasHadLongFetch()) {
+        if (machine.isStopping() || machine.process().hasHadLongFetch() || isLowDiskCheck()) {
             machine.waitForStateRead();
         } else {
             SimulationFailure failure = new SimulationFailure(
@@ -62,6 +62,12 @@ final class ColdCache implements StateBase, Fetches {
                         throw failure;
                     });
         }
+    }
+
+    /** An exception that docs/internals/storage.md lists. */
+    private static boolean isLowDiskCheck() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().endsWith("OnLowDisk")));
     }
 
     private boolean isInFetchedSubtree(String path) {

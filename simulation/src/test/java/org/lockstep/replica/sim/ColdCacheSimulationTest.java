@@ -21,35 +21,25 @@ class ColdCacheSimulationTest {
     private static final long SEEDS = Long.getLong("replica.coldSeeds", 5);
     private static final String WAITS = "the main loop of server . waits for the disk";
 
-    /** The text of a source file, what replaces it, the violation that must follow, and a seed to try first. */
+    /** The text of a source file, what replaces it, and the violation that must follow. */
     enum Fault {
-        SLOT_IS_APPLIED_AT_ONCE(Mode.COLD_RESTART, "replica", "Incarnation", " && !awaitsFetches()", "", WAITS, 1),
-        REPLAY_DOES_NOT_WAIT(Mode.COLD_RESTART, "replica", "replay/Replay", "!fetches.isIdle()", "false", WAITS, 1),
-        READ_DOES_NOT_WAIT(Mode.COLD_RESTART, "frontend", "Pipeline", "forReads.add(fetches);", "", WAITS, 1),
+        SLOT_IS_APPLIED_AT_ONCE(Mode.COLD_RESTART, "replica", "Incarnation", " && !awaitsFetches()", "", WAITS),
+        REPLAY_DOES_NOT_WAIT(Mode.COLD_RESTART, "replica", "replay/Replay", "!fetches.isIdle()", "false", WAITS),
+        READ_DOES_NOT_WAIT(Mode.COLD_RESTART, "frontend", "Pipeline", "forReads.add(fetches);", "", WAITS),
         READS_IGNORE_A_WAITING_SLOT(
                 Mode.COLD_SOLE_VOTER,
                 "replica",
                 "Incarnation",
                 "resting || awaitsFetches()",
                 "resting",
-                "is still there|is read as of|is not there",
-                1);
+                "is still there|is read as of|is not there");
 
         private final FaultSearch search;
         private final String violation;
-        private final long firstSeed;
 
-        Fault(
-                Mode mode,
-                String module,
-                String source,
-                String original,
-                String faulty,
-                String violation,
-                long firstSeed) {
+        Fault(Mode mode, String module, String source, String original, String faulty, String violation) {
             this.search = new FaultSearch(mode, SourceEdit.sourcesOf(module), source, original, faulty);
             this.violation = violation;
-            this.firstSeed = firstSeed;
         }
     }
 
@@ -70,15 +60,10 @@ class ColdCacheSimulationTest {
         return assertDoesNotThrow(simulation::run, "seed " + seed);
     }
 
-    @Test
-    void aSoleVoterShowsWhatItsObserverHasAnswered() {
-        SoleVoter.runWithColdCaches(1);
-    }
-
     @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(Fault fault) throws Exception {
-        fault.search.assertDetected(fault.violation, fault.firstSeed);
+        fault.search.assertDetected(fault.violation);
     }
 }

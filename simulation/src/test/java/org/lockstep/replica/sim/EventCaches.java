@@ -61,16 +61,6 @@ final class EventCaches {
         return simulation.runScript(() -> script(simulation));
     }
 
-    /** The message of the violation that the run ends in; empty if it passes. */
-    static String violationOf(long number) {
-        try {
-            run(number);
-            return "";
-        } catch (SimulationFailure failure) {
-            return failure.getMessage();
-        }
-    }
-
     private static Result script(Simulation simulation) {
         World world = simulation.world();
         List<CachingClient> caches = Stream.generate(() -> new CachingClient(simulation))

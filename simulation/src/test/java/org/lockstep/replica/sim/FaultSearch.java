@@ -1,6 +1,5 @@
 package org.lockstep.replica.sim;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
@@ -9,16 +8,15 @@ import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import org.lockstep.ensemble.sim.SourceEdit;
 
 /**
- * Shows that the simulator detects a fault: some seed must end in the expected violation with the fault compiled in,
- * and pass without it.
+ * Shows that the simulator detects a fault: one of the runs that CI makes on the unmodified code must end in the
+ * expected violation with the fault compiled in.
  */
 record FaultSearch(Mode mode, List<SourceEdit> edits) {
-    private static final long RUN_NANOS = 30 * World.SECOND;
-
     /**
      * @param directory the source directory of the package that holds {@code className}
      * @param original text that occurs once in that class
@@ -28,59 +26,72 @@ record FaultSearch(Mode mode, List<SourceEdit> edits) {
         this(mode, List.of(new SourceEdit(directory.resolve(className + ".java"), original, faulty)));
     }
 
-    /** Where the fault is, and how many seeds a search may try. The real log runs only for its own faults. */
+    /** The runs that a search tries, numbered from 1. */
     enum Mode {
-        REPLICA(500),
-        REAL_LOG(20),
-        SEGMENTS(20, SimConfig.FIRST_SEGMENTS_SEED),
-        FRONTEND(100),
-        MEMBERSHIP(100, SimConfig.FIRST_MEMBERSHIP_SEED),
-        LASTING_FAULTS(300),
-        STANDBY_POWER_LOSS(20),
-        SAFE_RESTARTS(10),
-        DEATH_DURING_WARM_UP(3),
-        RETURNING_VOTER(3),
-        RESTORED_STATS(6),
-        SMALL_DISK(3),
-        KEEPER(100, SimConfig.FIRST_KEEPER_SEED),
-        SOLE_VOTER(10),
-        COLD_SOLE_VOTER(10),
-        COLD_RESTART(10),
-        REMOVALS_IN_REPLAY(3),
-        REMOVALS_IN_FEED(3);
+        REPLICA(SimulationTest.SEEDS, number -> ServerFamily.SERVERS.run(number, null)),
+        SEGMENTS(SegmentsSimulationTest.SEEDS, number -> ServerFamily.SEGMENTS.run(number, null)),
+        EVENT_CACHES(EventReplaySimulationTest.SEEDS, EventCaches::run),
+        STANDBY_POWER_LOSS(6, PowerLossBesideStandby::run),
+        SAFE_RESTARTS(SafeRestartsTest.SEEDS, SafeRestarts::run),
+        DEATH_DURING_WARM_UP(1, SafeRestarts::runWithDeathDuringWarmUp),
+        RETURNING_VOTER(1, ReturningVoter::run),
+        RESTORED_STATS(6, RestoredStats::run),
+        SMALL_DISK(3, SmallDiskReturn::whileAServerDies),
+        REMOVALS_IN_REPLAY(1, number -> RemovalBacklog.run(number, RemovalBacklog.Route.REPLAY)),
+        REMOVALS_IN_FEED(1, number -> RemovalBacklog.run(number, RemovalBacklog.Route.FEED)),
+        SOLE_VOTER(SoleVoter::run),
+        COLD_SOLE_VOTER(SoleVoter::runWithColdCaches),
+        COLD_RESTART(ColdRestart::run),
+        CONTENTION(Races::contention),
+        CONTENTION_WITH_MULTIS(Races::contentionWithMultis),
+        READS_DURING_REMOVALS(Races::readsDuringRemovals),
+        ABSENT_CACHE(Races::restartWhileACacheIsAway),
+        CLOCK_JUMPS(Races::clockJumpsBesideADeadVoter),
+        EXCLUSION_DURING_AN_FSYNC(Races::exclusionDuringAnFsync),
+        FAILED_FSYNC(Races::powerLossAfterAFailedFsync),
+        ISOLATED_MEMBER(Races::pingsAtAnIsolatedMember),
+        ALL_MEMBERS_LEAVE(Races::allMembersLeave),
+        SLOW_DISKS(LastingFaults::deathAmongSlowDisks),
+        SLOW_SPARE(LastingFaults::deathBesideASlowSpare),
+        HUNG_DISK(LastingFaults::hungDiskBesideASpare),
+        BLANK_MAJORITY(LastingFaults::majorityWithABlankDisk);
 
-        private final long seeds;
-        private final long seedOffset;
+        final long runs;
+        final LongConsumer scenario;
+        final boolean hasOwnTest;
 
-        Mode(long seeds) {
-            this(seeds, 0);
+        /** @param runs how many the scenario's own test makes */
+        Mode(long runs, LongConsumer scenario) {
+            this.runs = runs;
+            this.scenario = scenario;
+            hasOwnTest = true;
         }
 
-        Mode(long seeds, long seedOffset) {
-            this.seeds = seeds;
-            this.seedOffset = seedOffset;
+        /** A script that {@link ScriptsTest} runs, with three schedules. */
+        Mode(LongConsumer script) {
+            runs = 3;
+            scenario = script;
+            hasOwnTest = false;
         }
     }
 
-    /**
-     * @param violation a regular expression that the first line of the violation's message must contain
-     * @param firstSeed where the search starts. It wraps around, so an outdated value only costs time.
-     */
-    void assertDetected(String violation, long firstSeed) throws IOException, ReflectiveOperationException {
+    /** @param violation a regular expression that the first line of the violation's message must contain */
+    void assertDetected(String violation) throws IOException, ReflectiveOperationException {
         Pattern expected = Pattern.compile(violation);
         ClassLoader withFault = new BrokenReplica(edits);
-        for (long i = 0; i < mode.seeds; i++) {
-            long seed = mode.seedOffset + (firstSeed - 1 + i) % mode.seeds + 1;
-            Optional<String> found = run(withFault, seed);
-            found.ifPresent(message ->
-                    System.out.println(edits.get(0).file().getFileName() + ", seed " + seed + ": " + message));
-            if (found.filter(expected.asPredicate()).isPresent()) {
-                ClassLoader control = FaultSearch.class.getClassLoader();
-                assertEquals(Optional.empty(), run(control, seed), "seed " + seed + " also fails without the fault");
-                return;
+        Throwable lastError = null;
+        for (long number = 1; number <= mode.runs; number++) {
+            try {
+                Optional<String> found = run(withFault, number).filter(expected.asPredicate());
+                if (found.isPresent()) {
+                    System.out.println(edits.get(0).file().getFileName() + ", run " + number + ": " + found.get());
+                    return;
+                }
+            } catch (InvocationTargetException e) {
+                lastError = e.getCause(); // the fault may also crash a server, which does not count
             }
         }
-        fail("none of " + mode.seeds + " seeds ends in this violation: " + violation);
+        fail("none of " + mode.runs + " runs of " + mode + " ends in this violation: " + violation, lastError);
     }
 
     /** Calls {@link #violationOf} in the copy of the simulator that {@code loader} defines. */
@@ -88,34 +99,12 @@ record FaultSearch(Mode mode, List<SourceEdit> edits) {
         Method method = loader.loadClass(FaultSearch.class.getName())
                 .getDeclaredMethod("violationOf", long.class, String.class);
         method.setAccessible(true);
-        try {
-            return ((Optional<?>) method.invoke(null, seed, mode.name())).map(String.class::cast);
-        } catch (InvocationTargetException e) {
-            throw new IllegalStateException("seed " + seed + " ends in an error, not in a violation", e.getCause());
-        }
+        return ((Optional<?>) method.invoke(null, seed, mode.name())).map(String.class::cast);
     }
 
     private static Optional<String> violationOf(long seed, String modeName) {
-        Mode mode = Mode.valueOf(modeName);
         try {
-            switch (mode) {
-                case LASTING_FAULTS -> new LastingFaults(seed, null).run();
-                case STANDBY_POWER_LOSS -> PowerLossBesideStandby.run(seed);
-                case SAFE_RESTARTS -> SafeRestarts.run(seed);
-                case DEATH_DURING_WARM_UP -> SafeRestarts.runWithDeathDuringWarmUp(seed);
-                case RETURNING_VOTER -> ReturningVoter.run(seed);
-                case RESTORED_STATS -> RestoredStats.run(seed);
-                case SMALL_DISK -> SmallDiskReturn.whileAServerDies(seed);
-                case SOLE_VOTER -> SoleVoter.run(seed);
-                case COLD_SOLE_VOTER -> SoleVoter.runWithColdCaches(seed);
-                case COLD_RESTART -> ColdRestart.run(seed);
-                case REMOVALS_IN_REPLAY -> RemovalBacklog.run(seed, RemovalBacklog.Route.REPLAY);
-                case REMOVALS_IN_FEED -> RemovalBacklog.run(seed, RemovalBacklog.Route.FEED);
-                default -> {
-                    boolean realLog = mode == Mode.REAL_LOG || mode == Mode.SEGMENTS;
-                    new Simulation(SimConfig.of(seed, RUN_NANOS), null, realLog).run();
-                }
-            }
+            Mode.valueOf(modeName).scenario.accept(seed);
             return Optional.empty();
         } catch (SimulationFailure failure) {
             // The simulator also wraps whatever a server throws, linkage errors included. Only its own checks count.

@@ -17,9 +17,9 @@ class FaultSearchTest {
         String original = "slotCount = 0;";
         String faulty = "if (true) { throw new " + error.getName() + "(); }";
         FaultSearch search =
-                new FaultSearch(FaultSearch.Mode.REPLICA, PlantedFault.REPLICA, "replay/Replay", original, faulty);
+                new FaultSearch(FaultSearch.Mode.COLD_RESTART, PlantedFault.REPLICA, "replay/Replay", original, faulty);
 
-        Throwable thrown = assertThrows(IllegalStateException.class, () -> search.assertDetected(".*", 1));
+        Throwable thrown = assertThrows(AssertionError.class, () -> search.assertDetected(".*"));
 
         while (thrown.getCause() != null) {
             thrown = thrown.getCause();

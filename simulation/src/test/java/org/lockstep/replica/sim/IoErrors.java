@@ -12,6 +12,7 @@ final class IoErrors {
     private final int oneIn;
     private boolean over;
     private boolean heard;
+    private boolean nextFlushFails;
 
     /** Half of all runs have none. */
     IoErrors(SplittableRandom random) {
@@ -25,7 +26,13 @@ final class IoErrors {
 
     /** Whether the next flush of the tail fails. More likely than a failed write, because its effects are harder to recover from. */
     boolean failsFlush() {
-        return strikes(oneIn / SELDOM);
+        boolean fails = nextFlushFails || strikes(oneIn / SELDOM);
+        nextFlushFails = false;
+        return fails;
+    }
+
+    void failNextFlush() {
+        nextFlushFails = true;
     }
 
     /** Whether the next write to the tail fails. */

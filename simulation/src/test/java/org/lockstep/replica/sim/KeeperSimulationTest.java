@@ -19,65 +19,51 @@ import org.lockstep.replica.sim.FaultSearch.Mode;
 class KeeperSimulationTest {
     private static final long SEEDS = Long.getLong("replica.keeperSeeds", 27);
 
-    /** The text of a source file, what replaces it, the violation that must follow, and a seed to try first. */
+    /** The text of a source file, what replaces it, and the violation that must follow. */
     enum Fault {
         READS_BELOW_A_REMOVAL_DO_NOT_WAIT(
-                Mode.KEEPER,
+                Mode.READS_DURING_REMOVALS,
                 "replica",
                 "view/FreshReads",
                 "return writes.touchesSubtrees();",
                 "return false;",
-                "is still there",
-                2),
+                "is still there"),
         MULTI_READ_WAITS_ONLY_FOR_ITS_FIRST_PART(
-                Mode.KEEPER,
+                Mode.READS_DURING_REMOVALS,
                 "state",
                 "requests/Reads",
                 "while (part.decodePart(in)) {",
                 "if (part.decodePart(in)) {",
-                "sees a part of",
-                10),
+                "sees a part of"),
         SOLE_VOTER_IGNORES_ITS_OBSERVER(
                 Mode.SOLE_VOTER,
                 "replica",
                 "Incarnation",
                 "freshReads.followRequested();",
                 "",
-                "is still there|is read as of|is not there",
-                1),
+                "is still there|is read as of|is not there"),
         REPLAY_IGNORES_REMOVALS(
                 Mode.REMOVALS_IN_REPLAY,
                 "replica",
                 "replay/Replay",
                 "mayRemove ? removals",
                 "false ? removals",
-                "removals pile up",
-                1),
+                "removals pile up"),
         FOLLOWER_IGNORES_REMOVALS(
                 Mode.REMOVALS_IN_FEED,
                 "replica",
                 "checkpoint/Backlog",
                 " || removalsMayFillHeap()",
                 "",
-                "removals pile up",
-                1);
+                "removals pile up");
 
         private final FaultSearch search;
         private final String violation;
-        private final long firstSeed;
 
-        Fault(
-                Mode mode,
-                String module,
-                String source,
-                String original,
-                String faulty,
-                String violation,
-                long firstSeed) {
+        Fault(Mode mode, String module, String source, String original, String faulty, String violation) {
             Path directory = SourceEdit.sourcesOf(module);
             this.search = new FaultSearch(mode, directory, source, original, faulty);
             this.violation = violation;
-            this.firstSeed = firstSeed;
         }
     }
 
@@ -108,16 +94,11 @@ class KeeperSimulationTest {
         assertTrue(total <= third && total > third / 2, total + " bytes");
     }
 
-    @Test
-    void aSoleVoterShowsWhatItsObserverHasAnswered() {
-        SoleVoter.run(1);
-    }
-
     @Tag("planted")
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(Fault fault) throws Exception {
-        fault.search.assertDetected(fault.violation, fault.firstSeed);
+        fault.search.assertDetected(fault.violation);
     }
 
     @ParameterizedTest

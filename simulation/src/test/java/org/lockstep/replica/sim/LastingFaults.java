@@ -43,8 +43,7 @@ final class LastingFaults {
         slow = 1 + random.nextInt(voters);
         fsyncNanos = Timeouts.logUniform(random, random.nextBoolean() ? MILLI / 10 : 100 * MILLI, 3 * SECOND);
         fault = Fault.values()[random.nextInt(Fault.values().length)];
-        // Under the other policies a hung disk holds up only barriers, until the backlog has filled the heap.
-        FsyncPolicy policy = fault == Fault.HUNG_DISK ? FsyncPolicy.DURABLE : FsyncPolicy.values()[random.nextInt(3)];
+        FsyncPolicy policy = FsyncPolicy.values()[random.nextInt(3)];
         SimConfig config = SimConfig.scripted(number, voters, policy, 3, 500 * MILLI);
         timeouts = Timeouts.of(config);
         // A server whose round trip is near the failure timeout cannot be told from a dead one.
@@ -53,6 +52,63 @@ final class LastingFaults {
         simulation = new Simulation(config, trace);
         simulation.settings().stayAtLevelOf(number);
         world = simulation.world();
+    }
+
+    /** The last voter is the slow one. */
+    private LastingFaults(SimConfig config, Fault fault, long fsyncNanos, long roundTripNanos) {
+        this.fault = fault;
+        this.fsyncNanos = fsyncNanos;
+        this.roundTripNanos = roundTripNanos;
+        random = new SplittableRandom(config.seed());
+        voters = config.voters();
+        slow = voters;
+        timeouts = Timeouts.of(config);
+        simulation = new Simulation(config, null);
+        world = simulation.world();
+    }
+
+    static void deathAmongSlowDisks(long number) {
+        SimConfig impatient =
+                SimConfig.withTimeouts(each -> each.failureNanos() < 500 * MILLI, number, 3, 0, FsyncPolicy.NO_SYNC);
+        new LastingFaults(impatient, Fault.KILL, 3 * SECOND, 0).runWithoutPause(1, 2, 3);
+    }
+
+    static void deathBesideASlowSpare(long number) {
+        new LastingFaults(usual(number), Fault.KILL, 3 * SECOND, 40 * MILLI).runWithoutPause(3);
+    }
+
+    static void hungDiskBesideASpare(long number) {
+        new LastingFaults(usual(number), Fault.HUNG_DISK, 0, 20 * MILLI).runWithoutPause();
+    }
+
+    static void majorityWithABlankDisk(long number) {
+        LastingFaults faults = new LastingFaults(usual(number), Fault.KILL, 0, 0);
+        faults.simulation.runScript(() -> {
+            faults.loseMajority();
+            return null;
+        });
+    }
+
+    private static SimConfig usual(long number) {
+        return SimConfig.withDefaultTimeouts(number, 3, 0, FsyncPolicy.DURABLE);
+    }
+
+    /** If there is a round trip, the fault waits until that has moved the slow server to standby. */
+    private void runWithoutPause(int... slowDiskIds) {
+        simulation.runScript(() -> {
+            WriteProbe probe = new WriteProbe(simulation);
+            simulation.network().setDistance(slow, roundTripNanos / 2);
+            require(
+                    roundTripNanos == 0 || world.runTo(() -> simulation.demotions() > 0, 60 * SECOND),
+                    "the distant server stays in the view");
+            for (int id : slowDiskIds) {
+                simulation.machine(id).setFsyncNanos(fsyncNanos);
+            }
+            probe.requireWrites(gapNanos(fsyncNanos), 8 * SECOND);
+            inflict(simulation.machine(1));
+            probe.requireWrites(gapNanos(fsyncNanos), SECOND + 4 * fsyncNanos);
+            return null;
+        });
     }
 
     /** Returns the longest gap between two writes, as a share of its bound. */
@@ -98,7 +154,10 @@ final class LastingFaults {
     private long gapNanos(long neededFsyncNanos) {
         long noticeNanos = FAILURE_TIMEOUTS_PER_GAP * timeouts.failureNanos() + SECOND;
         if (fault == Fault.HUNG_DISK) {
-            noticeNanos += timeouts.lag().isEnabled() ? 4 * timeouts.lag().timeoutNanos() : timeouts.slowNanos();
+            // Under a non-durable policy, only the slow timeout removes a member whose disk hangs.
+            boolean isDemoted =
+                    timeouts.lag().isEnabled() && !simulation.config().policy().isLazy();
+            noticeNanos += isDemoted ? 4 * timeouts.lag().timeoutNanos() : timeouts.slowNanos();
         }
         return noticeNanos + FSYNCS_PER_GAP * neededFsyncNanos + ROUND_TRIPS_PER_GAP * roundTripNanos;
     }

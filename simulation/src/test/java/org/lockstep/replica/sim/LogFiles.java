@@ -150,6 +150,10 @@ final class LogFiles implements TailMedium {
         return was;
     }
 
+    void failNextFlush() {
+        errors.failNextFlush();
+    }
+
     /** Nothing fails any more. */
     void calm() {
         errors.end();

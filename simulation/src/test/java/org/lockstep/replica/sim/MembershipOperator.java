@@ -91,6 +91,10 @@ final class MembershipOperator {
         return serverId == pinnedId;
     }
 
+    boolean usesReconfig() {
+        return !byEdit;
+    }
+
     boolean lists(int serverId) {
         return wanted.stream().anyMatch(server -> server.id() == serverId);
     }
@@ -154,8 +158,12 @@ final class MembershipOperator {
 
     private void begin() {
         ViewRecord view = newestView();
+        changeTo(draws.next(wanted, view == null ? List.of() : memberIds(view), byEdit));
+    }
+
+    void changeTo(List<EnsembleServer> servers) {
         before = wanted;
-        wanted = draws.next(before, view == null ? List.of() : memberIds(view), byEdit);
+        wanted = servers;
         wantedText = textOf(wanted);
         changing = true;
         beganAt = world.now();

@@ -69,12 +69,12 @@ class MembershipSimulationTest {
     @Test
     void findsAStandbyThatIsNotAdmittedWhenAllMembersAreToLeave() throws Exception {
         new FaultSearch(
-                        FaultSearch.Mode.MEMBERSHIP,
+                        FaultSearch.Mode.ALL_MEMBERS_LEAVE,
                         CORE,
                         "context/Electorate",
                         "boolean needsAsMember(int serverId) {",
                         "boolean needsAsMember(int serverId) { if (true) { return false; }")
-                .assertDetected("a change of the membership does not finish", 5);
+                .assertDetected("a change of the membership does not finish");
     }
 
     private static long changesOf(long seed) {

@@ -42,7 +42,7 @@ final class Nemesis {
             }
             case LOSE_DISK -> loseDisk(machine, true);
             case LOSE_STATE -> loseDisk(machine, false);
-            case PAUSE -> machine.standStill(span(20, config.hasStandby() ? 400 : 2000));
+            case PAUSE -> machine.standStill(span(20, config.hasStandby() && !world.oneIn(8) ? 400 : 2000));
             case CUT -> cut(world.random().nextInt(1 << config.servers()));
             case CUT_ONE_WAY -> cutOneWay(victim);
             case BREAK_LINK -> breakLink(victim);
@@ -60,9 +60,10 @@ final class Nemesis {
         }
     }
 
-    /** Only when all others have what it had: the ensemble bears one loss at a time. */
+    /** One disk at a time, whatever else is wrong: the next loss waits until all voters have been in one view. */
     private void loseDisk(Machine machine, boolean whole) {
-        if (config.voters() > 1 && simulation.isWhole()) {
+        if (config.voters() > 1 && simulation.hasAllDisks()) {
+            simulation.diskLost();
             down(machine.serverId(), false);
             machine.loseDisk(whole);
         }

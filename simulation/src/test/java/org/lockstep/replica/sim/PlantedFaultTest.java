@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The simulator finds each fault within its normal number of seeds, and the seed that finds it passes without the fault. */
+/** The simulator finds each fault with the seeds or scripts that CI also runs without it. */
 @Tag("slow")
 class PlantedFaultTest {
     @Tag("planted")

@@ -4,6 +4,7 @@ import static org.lockstep.replica.sim.SimulationFailure.require;
 import static org.lockstep.replica.sim.World.MILLI;
 import static org.lockstep.replica.sim.World.SECOND;
 
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** The second note of the loss table: one member loses power while the other is unreachable, and a standby runs. */
@@ -34,6 +35,13 @@ final class PowerLossBesideStandby {
                 "the distant server stays in the view");
         world.runUntil(world.now() + 2 * SECOND + world.random().nextLong(SECOND));
 
+        require(
+                world.runTo(
+                        () -> hasUnsynced(
+                                powerless,
+                                simulation.machine(3).replica().status().applied()),
+                        10 * SECOND),
+                "the standby is never ahead of the member's fsyncs");
         long appliedByStandby = simulation.machine(3).state().lastZxid();
         frozen.standStill(3600 * SECOND);
         powerless.kill(true);
@@ -43,5 +51,10 @@ final class PowerLossBesideStandby {
         Long lost = simulation.checker().lostWrites().floorKey(appliedByStandby);
         require(lost == null, "the restart loses write 0x%x, which the standby had applied", lost);
         return null;
+    }
+
+    /** Several slots, because some hold no successful write. */
+    private static boolean hasUnsynced(Machine member, Position upTo) {
+        return member.disk().tail.headMap(upTo, true).size() >= 4;
     }
 }

@@ -23,6 +23,6 @@ class RestoredStatsTest {
     @Test
     void theSimulatorFindsACheckpointWithoutTheSkippedEpochs() throws Exception {
         new FaultSearch(Mode.RESTORED_STATS, STATE, "tables/Meta", " && migration.viewOffset() == 0", "")
-                .assertDetected("has another state", 1);
+                .assertDetected("has another state");
     }
 }

@@ -11,7 +11,7 @@ import org.lockstep.ensemble.sim.SourceEdit;
 /** {@code -Dreplica.restartSeeds=N} sets the number of {@link SafeRestarts} runs. */
 @Tag("slow")
 class SafeRestartsTest {
-    private static final long SEEDS = Long.getLong("replica.restartSeeds", 3);
+    static final long SEEDS = Long.getLong("replica.restartSeeds", 3);
 
     @Test
     void serversRestartOneAtATimeAndAnAbsentOneBlocksOnlyThoseThatAreNeeded() {
@@ -61,7 +61,7 @@ class SafeRestartsTest {
                         "RestartTurns",
                         "current.answer() == RestartAdvice.Answer.NO",
                         "false")
-                .assertDetected("while server 3 is dead", 1);
+                .assertDetected("while server 3 is dead");
     }
 
     @Tag("planted")
@@ -73,6 +73,6 @@ class SafeRestartsTest {
                         "RestartTurns",
                         "grant.serverId() == ensemble.myId()",
                         "true")
-                .assertDetected("restart together", 2);
+                .assertDetected("restart together");
     }
 }

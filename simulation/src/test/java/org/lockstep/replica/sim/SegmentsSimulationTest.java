@@ -9,7 +9,7 @@ import org.lockstep.ensemble.sim.LevelPlan;
 /** The real log with tiny segments, through power losses and I/O errors. */
 @Tag("slow")
 class SegmentsSimulationTest {
-    private static final long SEEDS = Long.getLong("replica.segments.seeds", 8);
+    static final long SEEDS = Long.getLong("replica.segments.seeds", 8);
     private static final long RUN_NANOS = 30 * World.SECOND;
 
     @Test
@@ -30,7 +30,7 @@ class SegmentsSimulationTest {
                         "order/OpenSegments",
                         "segment.file.flushAppended();",
                         "if (false) throw new IOException();")
-                .assertDetected("the real log", 1);
+                .assertDetected("the real log");
     }
 
     private static long run(long seed) {

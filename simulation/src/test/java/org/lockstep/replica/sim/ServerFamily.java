@@ -13,6 +13,8 @@ public enum ServerFamily {
     FLEET(SimConfig.FIRST_FLEET_SEED),
     ILLNESS(SimConfig.FIRST_ILLNESS_SEED),
     COLD_CACHE(0),
+    /** Any mixture of the features above, except for tiny segments. */
+    COMBINED(SimConfig.FIRST_COMBINED_SEED),
     LASTING_FAULTS(0),
     RESTORED_DISKS(0);
 
@@ -35,7 +37,10 @@ public enum ServerFamily {
             case RESTORED_DISKS -> RestoredDisks.run(number, trace);
             case COLD_CACHE -> {
                 ServerFamily[] bases = {SERVERS, STANDBY, MEMBERSHIP, KEEPER};
-                bases[(int) (number / 5 % bases.length)].simulation(number, trace).withColdCaches().run();
+                bases[(int) (number / 5 % bases.length)]
+                        .simulation(number, trace)
+                        .withColdCaches()
+                        .run();
             }
             default -> simulation(number, trace).run();
         }
@@ -43,6 +48,8 @@ public enum ServerFamily {
 
     private Simulation simulation(long number, PrintStream trace) {
         SimConfig config = SimConfig.of(seedOffset + number, 30 * World.SECOND);
-        return new Simulation(config, trace, this == REAL_LOG || this == SEGMENTS);
+        boolean realLog = this == REAL_LOG || this == SEGMENTS || this == COMBINED && number % 7 == 0;
+        Simulation simulation = new Simulation(config, trace, realLog);
+        return this == COMBINED && number % 5 == 0 ? simulation.withColdCaches() : simulation;
     }
 }

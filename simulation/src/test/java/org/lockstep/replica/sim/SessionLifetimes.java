@@ -4,6 +4,7 @@ import static org.lockstep.replica.sim.SimulationFailure.require;
 import static org.lockstep.replica.sim.World.MILLI;
 import static org.lockstep.replica.sim.World.SECOND;
 
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,8 @@ final class SessionLifetimes {
     private final Simulation simulation;
     private final Map<Long, Unserved> sessions = new TreeMap<>();
     private long viewId;
+    /** A large session ends in steps, whose time does not count as long as they delete ephemerals. */
+    private long ephemerals;
 
     SessionLifetimes(Simulation simulation) {
         this.simulation = simulation;
@@ -57,16 +60,22 @@ final class SessionLifetimes {
             sessions.values().forEach(session -> session.hadOutage = true);
             return;
         }
-        StateMachine state =
-                simulation.machine(view.members().get(0).serverId()).state();
+        StateMachine state = view.members().stream()
+                .map(member -> simulation.machine(member.serverId()).state())
+                .max(Comparator.comparingLong(StateMachine::lastZxid)) // an overloaded member applies an expiry late
+                .orElseThrow();
         sessions.keySet().removeIf(id -> !state.hasSession(id));
         sessions.forEach((id, session) -> {
             followTimers(session, timersOf(state.sessionOwner(id), view), view.viewId() - viewId);
             // The state shortens the timeout of a session that has begun to end.
             session.timeoutNanos = Math.max(session.timeoutNanos, state.sessionTimeoutMillis(id) * MILLI);
-            count(id, session);
+            boolean isEnding = state.sessionTimeoutMillis(id) * MILLI < session.timeoutNanos;
+            if (!isEnding || state.ephemeralCount() >= ephemerals) {
+                count(id, session);
+            }
         });
         viewId = view.viewId();
+        ephemerals = state.ephemeralCount();
     }
 
     private static void followTimers(Unserved session, List<MemberId> timers, long viewChanges) {

@@ -16,6 +16,8 @@ final class SessionOutages {
     enum Scenario {
         /** It ends just before Curator would give up, so the clients must have stayed in reach of a server. */
         DISKS_HANG(Balancer::wantsClients),
+        /** The first server is excluded and drops its clients, so Curator starts counting earlier. */
+        DISKS_HANG_IN_TURN(Balancer::wantsClients),
         /** No server can store its promise, so they all stop serving. */
         DISKS_HANG_IN_A_VIEW_CHANGE(Balancer::wantsClients),
         DISKS_HANG_AND_NOBODY_IS_READY(Balancer::isReady),
@@ -48,7 +50,9 @@ final class SessionOutages {
                 .mapToObj(simulation::machine)
                 .toList();
         Balancer balancer = new Balancer(simulation, scenario.probe);
-        boolean someGiveUp = scenario == Scenario.DISKS_HANG || scenario == Scenario.ALL_PAUSE;
+        boolean someGiveUp = scenario == Scenario.DISKS_HANG
+                || scenario == Scenario.DISKS_HANG_IN_TURN
+                || scenario == Scenario.ALL_PAUSE;
         for (int i = 0; i < (scenario == Scenario.DISK_BLOCKS_THE_MAIN_LOOP ? 1 : 6); i++) {
             clients.add(new RegisteredClient(world, balancer, "/instance" + i, someGiveUp && i % 2 == 0));
         }
@@ -57,7 +61,7 @@ final class SessionOutages {
     static void run(Scenario scenario, long number) {
         int voters = switch (scenario) {
             case DISK_BLOCKS_THE_MAIN_LOOP -> 1;
-            case DISKS_HANG_IN_A_VIEW_CHANGE, A_MAJORITY_PAUSES, TABLES_ARE_COLD -> 3;
+            case DISKS_HANG_IN_TURN, DISKS_HANG_IN_A_VIEW_CHANGE, A_MAJORITY_PAUSES, TABLES_ARE_COLD -> 3;
             default -> number % 3 == 0 ? 1 : 3;
         };
         long seed = (number % 2 == 0 ? 0 : SimConfig.FIRST_STANDBY_SEED) + 16 * number;
@@ -77,6 +81,7 @@ final class SessionOutages {
         require(clients.stream().allMatch(RegisteredClient::isRegistered), "the clients do not register");
         switch (scenario) {
             case DISKS_HANG -> hangDisksBetweenWrites();
+            case DISKS_HANG_IN_TURN -> hangDisksInTurn();
             case DISKS_HANG_AND_NOBODY_IS_READY -> hangDisks(3 * TIMEOUT_NANOS);
             case DISK_BLOCKS_THE_MAIN_LOOP -> blockMainLoop();
             case DISKS_HANG_IN_A_VIEW_CHANGE -> hangDisksInAViewChange();
@@ -104,6 +109,12 @@ final class SessionOutages {
     private void hangDisksBetweenWrites() {
         require(world.runTo(() -> clients.stream().allMatch(RegisteredClient::isIdle), SECOND), "writes never pause");
         hangDisks(29 * TIMEOUT_NANOS / 20);
+    }
+
+    private void hangDisksInTurn() {
+        machines.get(0).disk().stick(true);
+        pass(150 * MILLI);
+        hangDisks(TIMEOUT_NANOS - 150 * MILLI);
     }
 
     private void hangDisksInAViewChange() {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.fsync.FsyncPolicy;
@@ -38,7 +39,10 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
     static final long FIRST_FLEET_SEED = 150_000_000;
     /** From this seed on, for ten million more, servers also have an {@link Illness}. */
     static final long FIRST_ILLNESS_SEED = 160_000_000;
+    /** From this seed on, for ten million more, each of the last four features is on in half of the runs. */
+    static final long FIRST_COMBINED_SEED = 170_000_000;
 
+    private static final long RANGE = 10_000_000;
     private static final long MILLI = World.MILLI;
 
     /** What goes wrong. */
@@ -73,8 +77,7 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
             }
         }
         boolean busy = random.nextInt(8) == 0 && seed % 4 == 0; // these take as long as ten others
-        boolean losesDisks = faults.contains(Fault.LOSE_DISK) || faults.contains(Fault.LOSE_STATE);
-        Lasting lasting = voters == 1 || losesDisks || changesMembership(seed) || random.nextBoolean() ? Lasting.NOTHING
+        Lasting lasting = voters == 1 || changesMembership(seed) || random.nextBoolean() ? Lasting.NOTHING
                 : Lasting.values()[random.nextInt(Lasting.values().length)];
         return new SimConfig(seed, voters, observers, policy, faults, (500 + random.nextInt(3000)) * MILLI,
                 random.nextInt(3) == 0 ? 20 + random.nextInt(200) : 0, random.nextInt(3) == 0 ? 1 + random.nextInt(voters) : 0,
@@ -97,8 +100,12 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
 
     /** A scripted run without clients, whose timeouts are those of a real server. */
     static SimConfig withDefaultTimeouts(long number, int voters, int observers, FsyncPolicy policy) {
+        return withTimeouts(Timeouts.DEFAULTS::equals, number, voters, observers, policy);
+    }
+
+    static SimConfig withTimeouts(Predicate<Timeouts> wanted, long number, int voters, int observers, FsyncPolicy policy) {
         return LongStream.iterate(100 * number, next -> next + 1).mapToObj(next -> scripted(next, voters, observers, policy, 0, World.SECOND))
-                .filter(config -> Timeouts.of(config).equals(Timeouts.DEFAULTS)).findFirst().orElseThrow();
+                .filter(config -> wanted.test(Timeouts.of(config))).findFirst().orElseThrow();
     }
 
     static SimConfig scriptedWithSeed(long seed, int voters, int observers, FsyncPolicy policy, int clients, long thinkNanos) {
@@ -106,12 +113,24 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
                 1 << 20, ReplicaOptions.ZXIDS_PER_VIEW, 1, 16, voters, Lasting.NOTHING, 0);
     }
 
+    /** Server 1 is slow, and each client keeps three requests in flight. */
+    SimConfig withContention() {
+        return new SimConfig(seed, voters, observers, policy, faults, gapNanos, crashPerStep, 1, flushNanos, delayNanos, thinkNanos,
+                clients, registers, logKeptBytes, zxidsPerView, 3, window, bootstrapExpect, lasting, endNanos);
+    }
+
     static boolean hasSegments(long seed) {
         return seed >= FIRST_SEGMENTS_SEED && seed < FIRST_STANDBY_SEED;
     }
 
+    private static boolean hasFeature(long seed, long firstSeedOfFeature) {
+        long firstSeed = seed - seed % RANGE;
+        return firstSeed == firstSeedOfFeature
+                || firstSeed == FIRST_COMBINED_SEED && new SplittableRandom(seed + firstSeedOfFeature).nextBoolean();
+    }
+
     private static boolean changesMembership(long seed) {
-        return seed >= FIRST_MEMBERSHIP_SEED && seed < FIRST_MEMBERSHIP_SEED + 10_000_000;
+        return hasFeature(seed, FIRST_MEMBERSHIP_SEED);
     }
 
     boolean changesMembership() {
@@ -119,15 +138,19 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
     }
 
     boolean hasKeeperRequests() {
-        return seed >= FIRST_KEEPER_SEED && seed < FIRST_KEEPER_SEED + 10_000_000;
+        return hasFeature(seed, FIRST_KEEPER_SEED);
     }
 
     boolean hasFleet() {
-        return seed >= FIRST_FLEET_SEED && seed < FIRST_FLEET_SEED + 10_000_000;
+        return hasFeature(seed, FIRST_FLEET_SEED);
     }
 
     boolean hasIllnesses() {
-        return seed >= FIRST_ILLNESS_SEED && seed < FIRST_ILLNESS_SEED + 10_000_000;
+        return hasFeature(seed, FIRST_ILLNESS_SEED);
+    }
+
+    boolean losesDisks() {
+        return faults.contains(Fault.LOSE_DISK) || faults.contains(Fault.LOSE_STATE);
     }
 
     boolean hasStandby() {

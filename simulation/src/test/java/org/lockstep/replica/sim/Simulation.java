@@ -36,6 +36,7 @@ final class Simulation {
     private final SessionLifetimes lifetimes = new SessionLifetimes(this);
     private long demotions;
     private boolean isAwaitingWhole;
+    private boolean hasAllDisks;
     private boolean coldCaches;
     private boolean hasRestoredDisks;
 
@@ -189,8 +190,18 @@ final class Simulation {
 
     private void checkPeriodically() {
         lifetimes.sample();
+        hasAllDisks = hasAllDisks || isWhole() && (config.changesMembership() || isViewOfAll());
         Arrays.stream(machines).skip(1).map(Machine::frontend).filter(Objects::nonNull).forEach(SimFrontend::checkMemory);
         world.after(SessionLifetimes.SAMPLE_NANOS, this::checkPeriodically);
+    }
+
+    /** Whether all voters have been in one view since the last disk was lost. */
+    boolean hasAllDisks() {
+        return hasAllDisks;
+    }
+
+    void diskLost() {
+        hasAllDisks = false;
     }
 
     private Result runAll() {
@@ -299,10 +310,14 @@ final class Simulation {
         }
     }
 
-    /** The first view is one of all; and who lives on with a disk that is stuck is waited for, as it may alone have the last writes. */
+    /** The first view needs all. Under a non-durable policy, a running server with a hung disk may have the only copy of the last writes. */
     private boolean needsVictim() {
+        if (config.losesDisks() && !hasAllDisks) {
+            return true; // the others would have no majority of the disks
+        }
         return switch (config.lasting()) {
-            case STUCK_DISK -> !isViewOfAll();
+            case STUCK_DISK -> !isViewOfAll()
+                    && Arrays.stream(machines).skip(1).map(Machine::disk).anyMatch(disk -> disk.installed == null || disk.lazy);
             case DEAD, BROKEN_LINK -> Arrays.stream(machines).skip(1).allMatch(machine -> machine.disk().installed == null);
             case NOTHING -> false;
         };

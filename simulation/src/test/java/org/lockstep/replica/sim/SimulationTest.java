@@ -1,5 +1,6 @@
 package org.lockstep.replica.sim;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,7 +11,7 @@ import org.lockstep.ensemble.sim.LevelPlan;
 
 /** The normal budget: {@code -Dreplica.seeds=N} seeds of 30 simulated seconds and more. The quick seeds and every tenth one run twice. */
 class SimulationTest {
-    private static final long SEEDS = Long.getLong("replica.seeds", 290);
+    static final long SEEDS = Long.getLong("replica.seeds", 290);
     private static final long QUICK_SEEDS = 4;
     private static final long RUN_NANOS = 30 * World.SECOND;
 
@@ -23,6 +24,12 @@ class SimulationTest {
     @Test
     void theRemainingSeedsPass() {
         check(QUICK_SEEDS + 1, SEEDS);
+    }
+
+    @Tag("slow")
+    @Test
+    void combinedFeaturesPass() {
+        LevelPlan.seeds(1, 5).forEach(number -> assertDoesNotThrow(() -> ServerFamily.COMBINED.run(number, null), "combined:" + number));
     }
 
     private static void check(long first, long last) {

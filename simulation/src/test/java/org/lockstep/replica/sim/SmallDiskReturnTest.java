@@ -39,6 +39,6 @@ class SmallDiskReturnTest {
     void theSimulatorFindsAStateThatIsDeletedWithoutAMajority() throws Exception {
         Path directory = SourceEdit.sourcesOf("replica");
         new FaultSearch(Mode.SMALL_DISK, directory, "catchup/SupersededState", "heard.containsAll(members)", "true")
-                .assertDetected("it deletes its state", 1);
+                .assertDetected("it deletes its state");
     }
 }

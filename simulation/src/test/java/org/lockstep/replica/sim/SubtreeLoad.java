@@ -144,9 +144,10 @@ final class SubtreeLoad {
         return error;
     }
 
-    /** Whether a multi may have failed because the extensions were off. */
+    /** Whether a write may have failed because the extensions were off, or a disk was low. */
     private boolean isRefusal(int error) {
-        return error == ErrorCode.MARSHALLING_ERROR && simulation.settings().changesKeeperExtensions();
+        return error == ErrorCode.MARSHALLING_ERROR && simulation.settings().changesKeeperExtensions()
+                || error == ErrorCode.SYSTEM_ERROR && simulation.hasHadLowDisk();
     }
 
     /** Reads go wrong while a removal is applied, and right after its reply. */

@@ -20,7 +20,7 @@ final class SubtreeRead {
     private final Subtree subtree;
     private final Client client;
     private final String leaf;
-    private final boolean watches;
+    private boolean watches;
     private final List<Request> parts = new ArrayList<>();
 
     SubtreeRead(World world, Subtree subtree, Client client) {
@@ -64,6 +64,7 @@ final class SubtreeRead {
 
     private boolean readParts(JuteReader in) throws MalformedRecordException {
         int present = 0;
+        int answered = 0;
         for (Request part : parts) {
             int type = in.readInt();
             in.readBoolean();
@@ -75,9 +76,15 @@ final class SubtreeRead {
                         client);
                 error = type == OpCode.ERROR ? in.readInt() : error;
             }
+            boolean isLeaf = part == parts.get(parts.size() - 1);
+            if (isLeaf && watches && error == ErrorCode.BAD_ARGUMENTS && client.mayBeRefusedWatches()) {
+                watches = false;
+                continue;
+            }
+            answered++;
             present += readResult(part, error, in) ? 1 : 0;
         }
-        require(present == 0 || present == parts.size(), "%s sees a part of %s", client, subtree.top);
+        require(present == 0 || present == answered, "%s sees a part of %s", client, subtree.top);
         return present > 0;
     }
 

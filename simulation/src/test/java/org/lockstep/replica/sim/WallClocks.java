@@ -30,6 +30,7 @@ final class WallClocks {
     private final long[] slowestNanos;
 
     private final long[] fastestNanos;
+    private boolean hasStepped;
 
     WallClocks(Simulation simulation) {
         this.simulation = simulation;
@@ -54,12 +55,10 @@ final class WallClocks {
     }
 
     void step(Machine machine, long byNanos) {
-        if (config.changesMembership()) {
-            return; // the bounds on the median hold only for fixed voters
-        }
         world.trace(machine.serverId(), "steps its wall clock", byNanos / World.MILLI);
+        hasStepped = true;
         machine.setClock(byNanos);
-        if (!machine.isObserver()) {
+        if (machine.serverId() <= config.voters()) {
             int index = machine.serverId() - 1;
             slowestNanos[index] = Math.min(slowestNanos[index], machine.wallNanos());
             fastestNanos[index] = Math.max(fastestNanos[index], machine.wallNanos());
@@ -73,6 +72,9 @@ final class WallClocks {
         }
         long sentNanos = world.now();
         return mtime -> {
+            if (hasStepped && config.changesMembership()) {
+                return; // the bounds on the median hold only for fixed voters
+            }
             long earliest = EPOCH_MILLIS + (sentNanos + median(slowestNanos)) / World.MILLI;
             long latest = EPOCH_MILLIS + (world.now() + median(fastestNanos)) / World.MILLI;
             long error = mtime - Math.max(earliest, Math.min(latest, mtime));
