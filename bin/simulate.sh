@@ -19,7 +19,6 @@ Usage: simulate.sh --search TIME [--only KIND,...]
 
 The third form runs only the simulator of the replication protocol. Without options, it runs seeds 1 to 100.
 
-  --family NAME Kind of run, from Family.java (default: MIXED).
   --seed N      Run one seed.
   --trace       Print every step.
   --from N      First seed (default: 1).
@@ -29,7 +28,7 @@ The third form runs only the simulator of the replication protocol. Without opti
   --seconds N   Simulated seconds per seed (default: 30).
   --voters N    Simulate N servers and change the set of voters during the run.
   --bug NAME    Plant a bug from PlantedBug.java, which the simulator should find. Needs Maven and a JDK.
-  --focus       With --bug: inject only the faults that can expose that bug.
+  --focus       With --bug: run the short scenario in which CI finds that bug.
   --sound       With --bug: run the same scenario without the bug, as a control.
   --stop        Stop at the first failure.
   -h, --help    Show this help.

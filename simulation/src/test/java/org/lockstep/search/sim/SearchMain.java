@@ -33,7 +33,9 @@ public final class SearchMain {
         require(time.matches("\\d{1,6}[smh]"), "--search needs a time such as 90s, 15m or 2h");
         List<Target> all = Target.all(null);
         List<Target> targets = take(words, "--only")
-                .map(names -> Stream.of(names.split(",", -1)).map(name -> named(name, all)).toList())
+                .map(names -> Stream.of(names.split(",", -1))
+                        .map(name -> named(name, all))
+                        .toList())
                 .orElse(all);
         require(words.isEmpty(), "--search cannot be combined with " + String.join(" ", words));
         out.println("Searching new seeds for " + time + ".");

@@ -20,6 +20,10 @@ final class SeedSearch {
     /** Catches a deadlock, which uses no CPU. A poll takes a second, and any suspension counts as only one. */
     private static final int MAX_POLLS_PER_SEED = 3600;
 
+    private static final Comparator<Tally> LEAST_SERVED_FIRST = Comparator.<Tally>comparingLong(
+                    tally -> tally.cpuNanos / tally.target.weight())
+            .thenComparingLong(tally -> tally.seeds);
+
     private static final class Tally {
         final Target target;
         long seeds;
@@ -41,10 +45,14 @@ final class SeedSearch {
         this.out = out;
     }
 
-    /** Returns whether all seeds passed. A seed that hangs ends the search, since its thread cannot be stopped. */
+    /**
+     * Runs at least one seed of each target, and returns whether all passed.
+     * A seed that hangs ends the search, since its thread cannot be stopped.
+     */
     boolean run(Duration duration) throws InterruptedException {
         Duration nextProgress = PROGRESS_INTERVAL;
-        while (runNextSeed() && elapsed().compareTo(duration) < 0) {
+        while (runNextSeed()
+                && (elapsed().compareTo(duration) < 0 || tallies.stream().anyMatch(tally -> tally.seeds == 0))) {
             if (elapsed().compareTo(nextProgress) >= 0) {
                 printCounts("So far");
                 nextProgress = elapsed().plus(PROGRESS_INTERVAL);
@@ -56,7 +64,7 @@ final class SeedSearch {
 
     /** Returns false if the seed hangs. */
     private boolean runNextSeed() throws InterruptedException {
-        Tally tally = Collections.min(tallies, Comparator.comparingLong(each -> each.cpuNanos / each.target.weight()));
+        Tally tally = Collections.min(tallies, LEAST_SERVED_FIRST);
         long seed = 1 + random.nextLong(tally.target.maxSeed());
         long cpuBefore = cpuNanos();
         FutureTask<Void> task = new FutureTask<>(() -> tally.target.run().accept(seed), null);
@@ -64,8 +72,9 @@ final class SeedSearch {
         Thread thread = new Thread(task, tally.target.name() + ":" + seed);
         thread.setDaemon(true);
         thread.start();
-        for (int polls = 0; polls < MAX_POLLS_PER_SEED && thread.isAlive()
-                && cpuNanos() - cpuBefore < MAX_CPU_PER_SEED.toNanos(); polls++) {
+        for (int polls = 0;
+                polls < MAX_POLLS_PER_SEED && thread.isAlive() && cpuNanos() - cpuBefore < MAX_CPU_PER_SEED.toNanos();
+                polls++) {
             thread.join(1000);
         }
         tally.seeds++;
@@ -92,13 +101,16 @@ final class SeedSearch {
     }
 
     private void printCounts(String label) {
-        out.printf("%s: %d seeds, %d failed, in %d s (%d s of CPU): %s%n",
+        out.printf(
+                "%s: %d seeds, %d failed, in %d s (%d s of CPU): %s%n",
                 label,
                 tallies.stream().mapToLong(tally -> tally.seeds).sum(),
                 tallies.stream().mapToLong(tally -> tally.failures).sum(),
                 elapsed().toSeconds(),
                 TimeUnit.NANOSECONDS.toSeconds(cpuNanos()),
-                tallies.stream().map(tally -> tally.target.name() + " " + tally.seeds).collect(Collectors.joining(", ")));
+                tallies.stream()
+                        .map(tally -> tally.target.name() + " " + tally.seeds)
+                        .collect(Collectors.joining(", ")));
     }
 
     private Duration elapsed() {
@@ -107,6 +119,10 @@ final class SeedSearch {
 
     /** Of the whole process, because simulated threads run on real ones. */
     private long cpuNanos() {
-        return ProcessHandle.current().info().totalCpuDuration().orElseGet(this::elapsed).toNanos();
+        return ProcessHandle.current()
+                .info()
+                .totalCpuDuration()
+                .orElseGet(this::elapsed)
+                .toNanos();
     }
 }
