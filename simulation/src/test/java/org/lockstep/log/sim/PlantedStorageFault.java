@@ -71,7 +71,7 @@ enum PlantedStorageFault {
             edit("log/order/MemberRecords", "bytes.put(viewName(skipped.viewId()), null)", "{}")),
     PROPOSALS_WITH_DIFFERENT_BASES_SHARE_SLOTS(
             CrashScript.RESTORES,
-            "acknowledged slot .* is lost|is back",
+            "an unknown view is staged",
             edit("log/order/LogCopy", " || stagedBase() != value.baseViewId()", "")),
     LOG_MARKED_WITHOUT_AN_FSYNC(
             CrashScript.VIEW_AFTER_AN_ORDERLY_STOP,
