@@ -82,6 +82,9 @@ run_long-root() { slow_tests long-root 'release & root & !platform' verify "$(ex
 stage release rdma-ensembles 'whole ensembles over RDMA' git rdma-guest all-releases
 run_rdma-ensembles() { package && in_guest two && in_guest consistency; }
 
+stage release guest-limits 'the start script finds its cgroup v2 limits, in an emulated machine' rdma-guest
+run_guest-limits() { logged guest-limits rdma/guest/run.sh -t 1200 rdma/guest/limits.sh; }
+
 stage release platform-hosts "hardened containers, the AOT cache, and replacing Debian's ZooKeeper" "${PLATFORM[@]}"
 run_platform-hosts() { slow_tests platform-hosts 'release & platform' verify; }
 
