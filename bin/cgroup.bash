@@ -38,12 +38,13 @@ lowest_limit() {
     echo "$lowest"
 }
 
-# memory_limit_bytes PROCESS_DIRECTORY: prints an empty line if there is no limit.
+# memory_limit_bytes PROCESS_DIRECTORY [hard]: prints an empty line if there is no limit. Only a hard limit gets a process killed.
 memory_limit_bytes() {
     local directory
     cgroup_directories memory "$1" | while IFS= read -r directory; do
         # In v1, memory.stat also covers ancestors that are not mounted.
-        sed -n 's/^hierarchical_memory_limit //; /^[0-9]/p' "$directory"/memory.{max,high,limit_in_bytes,stat}
+        sed -n 's/^hierarchical_memory_limit //; /^[0-9]/p' "$directory"/memory.{max,limit_in_bytes,stat}
+        [[ ${2:-} == hard ]] || cat "$directory/memory.high"
     done | lowest_limit
 } 2>/dev/null
 

@@ -95,11 +95,12 @@ class LimitFlagsTest {
         write("elsewhere/cgroup", "0::/other");
         write("mountinfo", mount("/", "fs", "cgroup2 cgroup rw"));
         write("fs/memory.max", Integer.toString(384 << 20));
+        write("fs/memory.high", Integer.toString(300 << 20));
         String check = ". ./restart.bash; check_memory \"$1\" \"$1/%s\" && echo fits || echo \"$RESULT\"";
         write("status", "RssAnon: " + (276 << 10) + " kB");
         assertEquals("fits", bash("", check.formatted(".")));
         write("status", "RssAnon: " + (321 << 10) + " kB");
-        assertEquals("unsupported", bash("", check.formatted(".")));
+        assertEquals("failed", bash("", check.formatted(".")));
         assertEquals("fits", bash("", check.formatted("elsewhere")));
     }
 
