@@ -55,7 +55,8 @@ public record Report(
                     ReportTopic.SIZES,
                     ReportTopic.FAR_STANDBY,
                     ColumnTopic.FLEETS,
-                    ReportTopic.ILLNESSES)
+                    ReportTopic.ILLNESSES,
+                    ColumnTopic.PODS)
             .map(Choice::word)
             .toList();
 
