@@ -17,7 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.lockstep.cli.Lockstep;
+import org.lockstep.cli.status.Ports;
 import org.lockstep.compat.admin.ScriptRunner.Run;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -60,10 +62,23 @@ class CommandAddressesTest {
     }
 
     @Test
-    void anotherServersAdminPortIsNotBackedUp(@TempDir Path data) throws Exception {
-        try (ServerProcess second = new LockstepProcess(new ServerOptions(data).adminPort(ADMIN_PORT))) {
+    void anotherServersAdminPortIsNotBackedUp(@TempDir Path data, @TempDir Path otherData) throws Exception {
+        // Both have the same client port, on different addresses. The admin port at that address is the first's.
+        int clientPort = FreePorts.next();
+        int adminPort = FreePorts.next();
+        ServerOptions other = new ServerOptions(otherData)
+                .port(clientPort)
+                .adminPort(adminPort)
+                .set("admin.serverAddress", "127.0.0.3");
+        ServerOptions wanted =
+                new ServerOptions(data).host("127.0.0.3").port(clientPort).adminPort(adminPort);
+        try (ServerProcess first = new LockstepProcess(other);
+                ServerProcess second = new LockstepProcess(wanted)) {
+            first.start();
             second.start();
-            assertRun(1, "may be another server's", run("backup --to DIR", second.port()));
+            String address = second.host() + ":" + second.port();
+            Await.until("the admin server", () -> Ports.isOpen(second.host() + ":" + adminPort));
+            assertRun(1, "may be another server's", run("backup --to DIR", address));
             try (Stream<Path> files = Files.list(directory)) {
                 assertFalse(files.findAny().isPresent());
             }
@@ -76,12 +91,16 @@ class CommandAddressesTest {
     }
 
     private Run run(String line, int port) {
+        return run(line, "127.0.0.1:" + port);
+    }
+
+    private Run run(String line, String address) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int code = Lockstep.commandLine()
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
-                .execute(Stream.of((line + " --server 127.0.0.1:" + port).split(" "))
+                .execute(Stream.of((line + " --server " + address).split(" "))
                         .map(word -> word.equals("DIR") ? directory.toString() : word)
                         .toArray(String[]::new));
         return new Run(code, out.toString(), err.toString());

@@ -88,7 +88,7 @@ public final class FourLetterWords {
         if (!admin.enabled()) {
             return "off\n";
         }
-        return (admin.tls() == null || admin.takesPlainText() ? "http " : "https ") + admin.port() + "\n";
+        return (admin.tls() == null || admin.takesPlainText() ? "http " : "https ") + admin.port() + " " + ProcessToken.VALUE + "\n";
     }
 
     private static String isReadOnly(ServerFacts server) {

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.lockstep.server.admin.ProcessToken;
 import org.lockstep.wire.ClientText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -206,6 +207,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
         response.headers().set("X-Content-Type-Options", "nosniff");
         response.headers().set("Content-Security-Policy", CONTENT_POLICY);
         response.headers().set("Referrer-Policy", "no-referrer");
+        response.headers().set(ProcessToken.HEADER, ProcessToken.VALUE);
         response.headers().set(HttpHeaderNames.CONNECTION, ends ? HttpHeaderValues.CLOSE : HttpHeaderValues.KEEP_ALIVE);
         ChannelFuture sent = context.writeAndFlush(response);
         if (ends) {

@@ -8,16 +8,18 @@ import java.net.HttpURLConnection;
 import java.net.Socket;
 import java.net.URI;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.server.admin.ProcessToken;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.http.Json;
 import org.lockstep.wire.IoErrors;
 
 /**
- * Tells a client port from an admin port, and finds each from the other. Two ports count as one server's only if each
- * names the other: behind a tunnel or a container's port mapping, the number may lead to another ensemble.
+ * Tells a client port from an admin port, and finds each from the other. Two ports count as one server's only if both
+ * give the same token: on a shared host or behind a tunnel, the number may lead to another ensemble.
  */
 @NullMarked
 public final class Ports {
@@ -40,7 +42,20 @@ public final class Ports {
         }
     }
 
+    /** What a server says about its other port. */
+    private record OtherPort(Endpoint endpoint, String token) {}
+
     private Ports() {}
+
+    /** Whether anything accepts connections at {@code HOST:PORT}. */
+    public static boolean isOpen(String address) {
+        try {
+            parse(address).connect().close();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
 
     /** What responds at {@code HOST:PORT}. */
     public static Kind kindOf(String address) {
@@ -60,13 +75,14 @@ public final class Ports {
     public static String adminUrlOf(String clientAddress) throws IOException {
         Endpoint client = parse(clientAddress);
         String problem = clientAddress + " is a client port, and ";
-        Endpoint admin = namedAdminPort(client)
+        OtherPort fromClient = namedAdminPort(client)
                 .orElseThrow(() -> new WrongPortException(problem
                         + "its server names no admin port; check admin.enableServer, and give HOST:PORT of"
                         + " admin.serverPort"));
-        Endpoint named;
+        Endpoint admin = fromClient.endpoint();
+        OtherPort fromAdmin;
         try {
-            named = namedClientPort(admin);
+            fromAdmin = namedClientPort(admin);
         } catch (IOException e) {
             String remedy = e instanceof SSLException
                     ? "set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE, and use a HOST that the certificate names"
@@ -74,10 +90,9 @@ public final class Ports {
             throw new WrongPortException(problem + "its admin server at " + admin.address() + " cannot be used ("
                     + IoErrors.reason(e) + "); " + remedy);
         }
-        if (!named.equals(client)) {
+        if (!fromAdmin.token().equals(fromClient.token())) {
             throw new WrongPortException(problem + "the admin server at " + admin.address()
-                    + " may be another server's, because it reports client port " + named.port()
-                    + "; give the admin server's address");
+                    + " may be another server's; give the admin server's address");
         }
         return url(admin);
     }
@@ -85,9 +100,9 @@ public final class Ports {
     /** The client port that belongs to an admin port. */
     static Endpoint clientPortOf(Endpoint admin) throws WrongPortException {
         try {
-            Endpoint client = namedClientPort(admin);
-            if (namedAdminPort(client).equals(Optional.of(admin))) {
-                return client;
+            OtherPort client = namedClientPort(admin);
+            if (namedAdminPort(client.endpoint()).map(OtherPort::token).equals(Optional.of(client.token()))) {
+                return client.endpoint();
             }
         } catch (IOException e) {
             // The remedy is the same.
@@ -101,16 +116,17 @@ public final class Ports {
     }
 
     /** Empty if the admin server is off, and for ZooKeeper and older releases, which do not know the word. */
-    private static Optional<Endpoint> namedAdminPort(Endpoint client) throws IOException {
+    private static Optional<OtherPort> namedAdminPort(Endpoint client) throws IOException {
         String response = client.send("admn").strip();
-        if (!response.matches("https? [1-9][0-9]{0,4}")) {
+        if (!response.matches("https? [1-9][0-9]{0,4} [0-9a-f]+")) {
             return Optional.empty();
         }
-        Endpoint admin = parse(client.host() + ":" + response.split(" ")[1]);
-        return Optional.of(response.startsWith("https") ? admin.withTls() : admin);
+        String[] words = response.split(" ");
+        Endpoint admin = parse(client.host() + ":" + words[1]);
+        return Optional.of(new OtherPort(words[0].equals("https") ? admin.withTls() : admin, words[2]));
     }
 
-    private static Endpoint namedClientPort(Endpoint admin) throws IOException {
+    private static OtherPort namedClientPort(Endpoint admin) throws IOException {
         HttpURLConnection connection = (HttpURLConnection)
                 URI.create(url(admin) + "/commands/configuration").toURL().openConnection();
         connection.setConnectTimeout(TIMEOUT_MILLIS);
@@ -119,7 +135,8 @@ public final class Ports {
         try (InputStream in = connection.getInputStream()) {
             if (Json.parse(in.readNBytes(BODY_BYTES_MAX)) instanceof Map<?, ?> fields
                     && fields.get("client_port") instanceof Number port) {
-                return parse(admin.host() + ":" + port.intValue());
+                String token = Objects.toString(connection.getHeaderField(ProcessToken.HEADER), "");
+                return new OtherPort(parse(admin.host() + ":" + port.intValue()), token);
             }
             throw new IOException("it does not report its configuration");
         } finally {
