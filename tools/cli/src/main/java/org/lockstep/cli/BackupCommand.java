@@ -47,9 +47,8 @@ final class BackupCommand extends Tool {
     private String to;
 
     @Mixin
-    private ServerOption server =
-            ServerOption.optional(AdminAddress.OPTION_HELP + " The first that answers is used (default: "
-                    + DEFAULT_SERVER + "; without a zoo.cfg, the running ensemble of zkEnsemble.sh comes first).");
+    private ServerOption server = ServerOption.optional(
+            AdminAddress.OPTION_HELP + " The first that answers is used (default: " + DEFAULT_SERVER + ").");
 
     @Option(
             names = "--timeout",
@@ -130,9 +129,7 @@ final class BackupCommand extends Tool {
     }
 
     private List<String> addresses() {
-        return ServerOption.split(server.value()
-                .or(() -> TrialEnsemble.configFile(Target.defaultDirectory()).map(Target::connectString))
-                .orElse(DEFAULT_SERVER));
+        return ServerOption.split(server.value().orElse(DEFAULT_SERVER));
     }
 
     private int save(SnapshotBackup backup) {

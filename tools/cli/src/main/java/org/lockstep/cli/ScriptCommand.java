@@ -65,7 +65,7 @@ abstract class ScriptCommand extends Tool {
                 "  -waitforconnection                Connect before reading any command.",
                 "  -client-configuration FILE        Client properties, such as those for TLS.",
                 "",
-                "Without -server and without a zoo.cfg, 'lockstep cli' prefers the running ensemble of zkEnsemble.sh."
+                "Without -server, a zoo.cfg or a server on localhost:2181, 'lockstep cli' uses the running ensemble of zkEnsemble.sh."
             },
             exitCodeList = {"0:Success.", "1:The last command failed.", "127:Unknown command."})
     static final class Cli extends ScriptCommand {

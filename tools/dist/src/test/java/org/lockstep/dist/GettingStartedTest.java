@@ -59,9 +59,9 @@ class GettingStartedTest {
                 ".* member .*");
         step("bin/lockstep members", "server.1=.*:2281.*");
         step("bin/lockstep doctor", ".*Using config: [^ ]*/ensemble-data/1/zoo.cfg.*");
-        step("bin/lockstep backup --to before", "Saved .*");
+        step("bin/lockstep backup --server 127.0.0.1:2281 --to before", "Saved .*");
         step("bin/lockstep cli create /app hello", "Created /app");
-        step("bin/lockstep backup --to after", "Saved .*");
+        step("bin/lockstep backup --server 127.0.0.1:2281 --to after", "Saved .*");
         step("bin/zkSnapShotToolkit.sh -d after/snapshot.*", ".*\n/app\n.*data = aGVsbG8=.*");
         step(
                 "bin/zkSnapshotComparer.sh -l before/snapshot.* -r after/snapshot.* -b 0 -n 0",
