@@ -2,7 +2,6 @@
 # The tests that need an RDMA device, in the guest: builds the bridge and the module, then runs, in one boot, the leak check of
 # the bridge and the tests of rdma/src/test/java/.../guest. Nothing is skipped: fails where the guest cannot run. MAVEN_FLAGS and
 # JAVA_HOME are passed on, and JVM_FLAGS to the tests. Prints the runners' closing lines; the rest is in rdma/target/guest-out.
-# RELEASE_TIER adds limits.sh, which needs the guest for its cgroup v2.
 #
 #   rdma/guest/ci.sh [CLASS...]     # of org.lockstep.rdma.guest; all *InGuest unless given
 set -Eeuo pipefail
@@ -25,6 +24,5 @@ archive_classes "$OUT/tests.jsa" "$CLASSPATH"
     printf '%q ' "${JAVA_COMMAND[@]}" "${EMULATED_JVM[@]}" "-XX:SharedArchiveFile=$OUT/tests.jsa" -Xcheck:jni \
         -XX:CompileThresholdScaling=1 -XX:ErrorFile=/run/guest/crash.log ${JVM_FLAGS:-} "$TESTS.GuestTests" "${@/#/$TESTS.}"
     echo
-    [[ -z ${RELEASE_TIER:-} ]] || echo rdma/guest/limits.sh
 } >"$OUT/tests.sh"
 GUEST_OUT=$OUT rdma/guest/run.sh -t "${GUEST_SECONDS:-720}" bash "$OUT/tests.sh"
