@@ -19,9 +19,13 @@ A Lockstep server keeps no snapshots. To get one, run 'lockstep backup', or 'loc
             exit 0
             ;;
     esac
+    [[ "$* " != *'.snappy '* || -n $USERS_CLASSPATH ]] ||
+        die 1 "Error: a .snappy file needs the snappy-java jar from ZooKeeper's lib directory; set CLASSPATH to that jar."
     require_cli
     # These tools load the whole tree. As in ZooKeeper, they do not get the small heap of CLIENT_JVMFLAGS.
     read -rd '' -a flags <<<"${JVMFLAGS:-}"
+    # The verifier would load snappy-java for any file. Turning it off is deprecated, and the warning would spoil the output.
+    flags+=(-XX:+UnlockDiagnosticVMOptions -XX:-PrintWarnings -XX:-BytecodeVerificationRemote)
     exec "$JAVA" -XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED -Dlogback.configurationFile=logback-tools.xml \
         "${flags[@]}" -cp "$TOOLS_CLASSPATH:$USERS_CLASSPATH" "$class" "$@"
 }

@@ -17,8 +17,6 @@
     <!-- ZooKeeper's shell needs these two, and ZooKeeper's pom leaves them to the distribution. -->
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
     <dependency><groupId>commons-cli</groupId><artifactId>commons-cli</artifactId></dependency>
-    <!-- ZooKeeper's snapshot tools load this even for uncompressed files. -->
-    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
   </dependencies>
 

@@ -12,7 +12,7 @@
     <test.forks>3</test.forks>
     <home>${project.build.directory}/lockstep-${project.version}</home>
     <!-- What only the command line needs. These go to lib/cli/, which is not on the server's class path. -->
-    <cli.groupIds>org.apache.zookeeper,org.apache.yetus,org.jline,info.picocli,commons-cli,commons-io,org.xerial.snappy</cli.groupIds>
+    <cli.groupIds>org.apache.zookeeper,org.apache.yetus,org.jline,info.picocli,commons-cli,commons-io</cli.groupIds>
     <!-- The RDMA bridge is compiled for this machine. The profiles cover the names that differ between Java and Debian. -->
     <deb.architecture>${os.arch}</deb.architecture>
   </properties>
