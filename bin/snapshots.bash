@@ -19,7 +19,7 @@ A Lockstep server keeps no snapshots. To get one, run 'lockstep backup', or 'loc
             exit 0
             ;;
     esac
-    [[ "$* " != *'.snappy '* || -n $USERS_CLASSPATH ]] ||
+    [[ "$* " != *'.snappy '* || $USERS_CLASSPATH == *snappy* ]] ||
         die 1 "Error: a .snappy file needs the snappy-java jar from ZooKeeper's lib directory; set CLASSPATH to that jar."
     require_cli
     # These tools load the whole tree. As in ZooKeeper, they do not get the small heap of CLIENT_JVMFLAGS.
