@@ -25,7 +25,10 @@ import org.lockstep.bench.clickhouse.ClickHouseWorkload;
 import org.lockstep.compat.servers.ClickHouseProcess;
 import org.lockstep.compat.servers.ClickHouseProcess.StatementException;
 
-/** ClickHouse's own client against three servers with {@code keeperExtensions}. Needs {@code .ci/stage --install integration}. */
+/**
+ * ClickHouse's own client against three servers with {@code keeperExtensions}. Needs {@code .ci/stage --install
+ * integration}.
+ */
 @Tag("slow")
 class ClickHouseTest {
     @RegisterExtension
