@@ -85,7 +85,7 @@ spec:
                   matchLabels: {app: lockstep}
       containers:
         - name: lockstep
-          image: lockstep:0.6.0
+          image: lockstep:0.7.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
