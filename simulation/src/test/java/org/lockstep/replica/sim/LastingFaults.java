@@ -36,7 +36,6 @@ final class LastingFaults {
     private final Simulation simulation;
     private final World world;
     private final Timeouts timeouts;
-    private boolean isInflicted;
 
     LastingFaults(long number, PrintStream trace) {
         random = new SplittableRandom(number * 0x9E3779B97F4A7C15L + 11);
@@ -154,18 +153,14 @@ final class LastingFaults {
     /** The time to notice a fault, and then the fsyncs and round trips of the slowest server that is needed. */
     private long gapNanos(long neededFsyncNanos) {
         long noticeNanos = FAILURE_TIMEOUTS_PER_GAP * timeouts.failureNanos() + SECOND;
-        if (fault == Fault.HUNG_DISK && isInflicted) {
-            // Under a non-durable policy, only the slow timeout removes a member whose disk hangs.
-            boolean isDemoted =
-                    timeouts.lag().isEnabled() && !simulation.config().policy().isLazy();
-            noticeNanos += isDemoted ? 4 * timeouts.lag().timeoutNanos() : timeouts.slowNanos();
+        if (fault == Fault.HUNG_DISK) {
+            noticeNanos += timeouts.lag().isEnabled() ? 4 * timeouts.lag().timeoutNanos() : timeouts.slowNanos();
         }
         return noticeNanos + FSYNCS_PER_GAP * neededFsyncNanos + ROUND_TRIPS_PER_GAP * roundTripNanos;
     }
 
     private void inflict(Machine machine) {
         world.trace(machine.serverId(), "fault " + fault, 0);
-        isInflicted = true;
         switch (fault) {
             case KILL -> machine.kill(false);
             case POWER_LOSS -> machine.kill(true);

@@ -16,8 +16,7 @@ import org.lockstep.fsync.FsyncPolicy;
 
 /**
  * Any of the servers go back to copies of any age, taken while they ran or were stopped. All must serve again within
- * 30 s at the default timeouts, with equal states, every write that preceded the earliest copy, and every
- * write since the restore.
+ * 30 s, with equal states, every write that preceded the earliest copy, and every write since the restore.
  */
 final class RestoredDisks {
     private final Simulation simulation;
@@ -79,7 +78,7 @@ final class RestoredDisks {
             world.after(random.nextLong(isLate ? 5 * SECOND : 200 * MILLI), machine::start);
         }
         require(
-                world.runTo(() -> machines.stream().allMatch(Machine::isUp) && simulation.isWhole(), recoveryNanos()),
+                world.runTo(() -> machines.stream().allMatch(Machine::isUp) && simulation.isWhole(), 30 * SECOND),
                 "the restored ensemble does not serve%n%s",
                 simulation);
         // What the restore has left on the disks must survive a restart too.
@@ -87,12 +86,6 @@ final class RestoredDisks {
         machines.forEach(Machine::start);
         simulation.finish();
         return null;
-    }
-
-    /** A ballot that waits for a state transfer ends after two failure timeouts, and there may be three in a row. */
-    private long recoveryNanos() {
-        long extraNanos = Timeouts.of(simulation.config()).failureNanos() - Timeouts.DEFAULTS.failureNanos();
-        return 30 * SECOND + 6 * Math.max(0, extraNanos);
     }
 
     /** Some time passes, perhaps with a restart, so that the next copy can fall into a view change or a catch-up. */

@@ -201,6 +201,9 @@ public final class LagMeter {
         // The answer to the first ping needs a round trip.
         server.silence = Math.max(0, Math.min(quiet, context.schedule.watchfulNanos() - server.distance()));
         server.advance(tickedAt, step);
+        if (!isEnabledIn(view) || !context.peers.hears(serverId)) {
+            server.answeredAt = tickedAt; // it gets no pings, so it owes no answer
+        }
         if (view == null || !isEnabledIn(view)) {
             return;
         }
@@ -329,7 +332,7 @@ public final class LagMeter {
         return server(serverId).silence;
     }
 
-    /** How long ago this server last answered a ping. */
+    /** For how long this server has been pinged without any answer. */
     public long unansweredNanos(int serverId) {
         return context.awake.now() - server(serverId).answeredAt;
     }

@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.core.election;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,6 +20,8 @@ import org.lockstep.ensemble.core.time.StallTimer;
  */
 final class Coordinator {
     private static final int ROUND_TIMEOUTS = 4;
+    /** A voter may arrive late, and then copy a state. */
+    private static final int CHOICES_PER_VOTER = 2;
 
     private final Context context;
     private final ViewRecord previous;
@@ -27,6 +30,7 @@ final class Coordinator {
     private final Deadlines deadlines;
     private final StallTimer withMajority;
     private final Proposer proposer;
+    private final Set<MemberId> chosenBefore = new HashSet<>();
     private long stageSince;
     private boolean ranOutOfTime;
     private boolean needsLaterRound;
@@ -73,6 +77,7 @@ final class Coordinator {
     }
 
     private void chooseAgain() {
+        isNewCut = false;
         proposer.withdraw();
         deadlines.phaseBegins();
     }
@@ -228,8 +233,7 @@ final class Coordinator {
         if (phase() == Phase.STAGE) {
             // A joiner that has accepted a cut cannot copy a state for another value.
             boolean mayBeStuck = vote.promise().accepted() != null && proposer.isMissing(vote.from()) && awaitsNeededServer();
-            if (losesWrites || mayBeStuck) {
-                isNewCut = false;
+            if (losesWrites || mayBeStuck || shouldJoinRestart(vote.from())) {
                 chooseAgain();
             }
         } else if (phase() == Phase.ACCEPT && isNewCut) {
@@ -239,6 +243,17 @@ final class Coordinator {
                 proposer.giveUp();
             }
         }
+    }
+
+    /** Whether a restart is being staged without this process, which has started late, or started again with a copied state. */
+    private boolean shouldJoinRestart(MemberId process) {
+        return value().origin() != ViewRecord.Origin.SURVIVORS && !chosenBefore.contains(process)
+                && context.peers.outsiders().contains(process) && mayChooseAgain();
+    }
+
+    /** Only a new ballot forgets the promise of a source that has failed, so a server that keeps crashing must not prolong this one. */
+    private boolean mayChooseAgain() {
+        return context.peers.hears(value().source().serverId()) && proposer.attempt() <= CHOICES_PER_VOTER * value().voters().size();
     }
 
     void onRefused(Ballot promised) {
@@ -270,6 +285,7 @@ final class Coordinator {
 
     private void propose(ViewRecord proposed, List<MemberId> needStaging) {
         proposer.choose(proposed, needStaging);
+        chosenBefore.addAll(proposed.members());
         deadlines.phaseBegins();
         stageSince = context.now;
         sendAll(sparesStandbys());
@@ -320,8 +336,8 @@ final class Coordinator {
         ViewRecord fewer = choice.without(value(), members, proposer.votes());
         if (fewer != null) {
             propose(fewer, kept);
-        } else if (value().origin() == ViewRecord.Origin.SURVIVORS) {
-            chooseAgain(); // a suspected member may take the joiner's place
+        } else if (value().origin() == ViewRecord.Origin.SURVIVORS || mayChooseAgain()) {
+            chooseAgain(); // a suspected member or a new process may take the joiner's place
         } else {
             proposer.giveUp();
         }

@@ -191,16 +191,25 @@ final class LagWatch {
         return view.table().flushed(rank, Order.rank(head)) >= Order.index(head);
     }
 
-    /** Whether the next slot needs that member's fsync, and has waited for it much longer than for this member's. */
+    /** Whether the next slot has waited much longer for that member's disk than for this member's. */
     private boolean hasHungDisk(int rank) {
-        if (head == Order.NONE || hasFsyncedHead(rank) || blocksHead(rank)) {
+        if (head == Order.NONE || !waitsForDiskOf(rank)) {
             return false;
         }
         long patience = Math.max(
                 PATIENT_TIMEOUTS * meter.timeoutOf(view.serverId(rank), view.record()),
                 context.diskPace.viewChangeNanos());
-        return context.awake.now() - headUnsyncedAt > patience
-                && !view.table().isFlushedByEnough(Order.rank(head), Order.index(head));
+        return context.awake.now() - headUnsyncedAt > patience;
+    }
+
+    /** A missing append could also be the fault of a link, unless that member blames itself. */
+    private boolean waitsForDiskOf(int rank) {
+        if (hasFsyncedHead(rank)) {
+            return false;
+        }
+        return blocksHead(rank)
+                ? context.lagReports.of(view.serverId(rank), view.serverId(rank)) == StandbyReason.BUSY
+                : !view.table().isFlushedByEnough(Order.rank(head), Order.index(head));
     }
 
     /** A voter outside the view learns from these reports whether it may return. */
@@ -209,7 +218,9 @@ final class LagWatch {
             report.put(serverId, StandbyReason.DISTANT);
         } else if (context.relapses.keepsOut(serverId, view.record())) {
             report.put(serverId, StandbyReason.RELAPSED);
-        } else if (meter.isStalled(serverId, view.record())) {
+        } else if (meter.isStalled(serverId, view.record())
+                || meter.unansweredNanos(serverId) > context.options.failureTimeoutNanos() / 2) {
+            // Behind a long queue it is still heard, but too few answers come to measure its round trip.
             report.put(serverId, StandbyReason.STALLED);
         }
     }

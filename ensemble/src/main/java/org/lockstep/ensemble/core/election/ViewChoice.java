@@ -175,7 +175,7 @@ public final class ViewChoice {
 
     /**
      * Leaves out the members whose promises are late, even this one, if they can become standby and sound servers are enough for a view.
-     * Null otherwise: they are then worth a longer wait.
+     * Null otherwise: they are then worth a longer wait. Once their disks seem to hang, any spare will do.
      */
     private Proposal withoutSlowMembers(List<Vote> live, long lateNanos) {
         if (!context.lagMeter.isEnabledIn(previous) || context.electorate.isPending() || missing(live).stream()
@@ -188,7 +188,8 @@ public final class ViewChoice {
         }
         List<Integer> voterIds = context.electorate.voterIds();
         List<Vote> trusted = trusted(live);
-        boolean areEnough = trusted.size() + joiners(trusted, candidates(voterIds, false)).size() >= context.electorate.minView();
+        boolean takesAnySpare = lateNanos > context.options.failureTimeoutNanos() / 2;
+        boolean areEnough = trusted.size() + joiners(trusted, candidates(voterIds, takesAnySpare)).size() >= context.electorate.minView();
         return areEnough && !trusted.isEmpty() ? carryOver(trusted, voterIds, previous.roster()) : null;
     }
 
