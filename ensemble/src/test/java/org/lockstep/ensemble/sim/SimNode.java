@@ -150,6 +150,10 @@ final class SimNode {
         simulation.settings().configure(serverId, core);
         core.handle(carried);
         core.handle(lowDisk);
+        if (config.changesVoters() && disks > 1) {
+            // Its configuration may be outdated. A server remembers its ensemble outside the disk (FoundingGuard).
+            core.handle(new Input.HoldFirstView(true));
+        }
         if (core.status().decided() != null) {
             simulation.checker().onDecided(core.status().decided(), simulation); // who was alone has told nobody
         }

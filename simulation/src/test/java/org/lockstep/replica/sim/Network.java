@@ -178,6 +178,12 @@ final class Network {
 
     /** Only one server has a bad link at a time. Null repairs it. */
     void setLinkFault(int serverId, LinkFault fault) {
+        for (int other = 1; faultyServer != 0 && other < ends.length; other++) {
+            // Its backlog is already scheduled at the old pace, and would outlast the repair.
+            if (Math.max(ways[faultyServer][other].delayedUntil, ways[other][faultyServer].delayedUntil) > world.now() + SILENCE_NANOS) {
+                breakLink(faultyServer, other);
+            }
+        }
         faultyServer = serverId;
         linkFault = fault;
     }
