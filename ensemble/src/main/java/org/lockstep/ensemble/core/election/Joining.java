@@ -18,8 +18,8 @@ import org.lockstep.ensemble.core.steady.ActiveView;
 public final class Joining {
     private final Context context;
     private final DiskState disk;
-    private final Mending mending;
     private final Supplier<Position> followed;
+    private Mending mending;
     private boolean hasWarned;
 
     /** @param followed how far this process has applied the order from outside the view */
@@ -32,6 +32,11 @@ public final class Joining {
 
     public Mending mending() {
         return mending;
+    }
+
+    /** The log now holds another view, to which nothing that was fetched or fsynced for the last one applies. */
+    public void viewInstalled() {
+        mending = new Mending(context, disk);
     }
 
     /** This member is to be the source; {@code active} is its live view, or null. */

@@ -76,6 +76,12 @@ public final class Mending {
         return done;
     }
 
+    /** The restart is decided, so no further slot is wanted. */
+    public void stop() {
+        wanted = null;
+        joins = null;
+    }
+
     private boolean covers(Trim end) {
         return disk.last() != null && disk.last().reaches(end);
     }
@@ -135,7 +141,7 @@ public final class Mending {
         disk.mended(flushing);
         if (!Arrays.equals(taken, flushing.toArray())) {
             flush(Trim.of(taken));
-        } else if (!covers(wanted)) {
+        } else if (wanted != null && !covers(wanted)) {
             ask();
         }
     }

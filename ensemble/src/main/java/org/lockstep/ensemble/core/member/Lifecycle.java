@@ -285,6 +285,7 @@ final class Lifecycle {
         context.schedule.unsettle();
         stall.viewDecided();
         election.reset(view);
+        joining.mending().stop();
         context.broadcast(new Message.Decided(view));
         context.electorate.decided(view, context.now);
         context.followElectorate();
@@ -410,6 +411,7 @@ final class Lifecycle {
         MemberId as = decided.memberOf(context.self);
         boolean lives = context.self.equals(as);
         disk.installed(decided, as, lives ? Kept.ALL : keptOfPast(as));
+        joining.viewInstalled();
         if (lives) {
             beginView(installing);
         } else {
