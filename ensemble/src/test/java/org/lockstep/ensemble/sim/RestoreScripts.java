@@ -1,5 +1,9 @@
 package org.lockstep.ensemble.sim;
 
+import java.util.List;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
+
 /** The {@link Script}s in which servers 1 and 2 go back to copies of their disks. */
 final class RestoreScripts {
     private RestoreScripts() {}
@@ -71,6 +75,27 @@ final class RestoreScripts {
         run.node(3).restoreDisk(third);
         new Copies(early.first(), run.node(2).disk().copy(), early.acknowledged()).restore(run);
         run.runMillis(2000);
+    }
+
+    /** The newest log is that of server 3, whose last slots reached nobody and were dropped by the next view. */
+    static void besideDroppedSlots(ScriptedRun run) {
+        Copies copies = Copies.take(run);
+        changeView(run);
+        run.simulation.clients().spread(List.of(3));
+        run.runMillis(100);
+        run.simulation.network().cut(3, 1);
+        run.simulation.network().cut(3, 2);
+        run.awaitView(1, 2);
+        Trim decided = run.node(1).view().trim();
+        run.kill(3);
+        copies.restore(run);
+        run.simulation.network().heal();
+        run.start(3);
+        run.await("view after the restore", () -> run.node(3).view() != null);
+        ViewRecord view = run.node(3).view();
+        if (!view.isRestore() || !decided.reaches(view.trim())) {
+            throw new SimulationFailure("dropped slots beyond " + decided + " are back in " + view);
+        }
     }
 
     private static void changeView(ScriptedRun run) {

@@ -45,6 +45,10 @@ class RestoredDisksTest {
                 STUCK + "|earliest copy",
                 edit("election/NewestDisk", ".max()", ".min()"),
                 edit("election/NewestDisk", "!isNewer", "log != null")),
+        DROPPED_SLOTS_RETURN(
+                Script.RESTORE_BESIDE_DROPPED_SLOTS,
+                "dropped slots",
+                edit("election/NewestDisk", "isTrimKnown ?", "false ?")),
         MISSING_VOTER_NOT_AWAITED(
                 Script.RESTORE_OF_DIFFERENT_AGES,
                 "without the report",

@@ -31,6 +31,7 @@ enum Script implements Scenario {
     CRASHES_AFTER_PROMISES(3, DURABLE, Script::crashesAfterPromises),
     READER_SEEMS_DEAD(3, DURABLE, Script::readerSeemsDead),
     RESTORE_IN_SAME_VIEW(3, DURABLE, RestoreScripts::inSameView),
+    RESTORE_BESIDE_DROPPED_SLOTS(3, DURABLE, RestoreScripts::besideDroppedSlots),
     RESTORE_BEHIND_LATER_VIEW(3, DURABLE, RestoreScripts::behindLaterView),
     RESTORE_BEHIND_FOLLOWER(3, DURABLE, RestoreScripts::behindFollower),
     RESTORE_OF_DIFFERENT_AGES(3, DURABLE, RestoreScripts::ofDifferentAges);

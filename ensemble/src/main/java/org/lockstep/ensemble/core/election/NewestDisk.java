@@ -27,9 +27,9 @@ import org.lockstep.ensemble.core.election.RestartReports.Candidate;
 final class NewestDisk {
     private NewestDisk() {}
 
-    /** Null if no disk has any data. */
-    static @Nullable Base among(List<Candidate> voters) {
-        Base log = newestLog(voters);
+    /** Null if no disk has any data. {@code last} is the newest view that is known to be decided. */
+    static @Nullable Base among(List<Candidate> voters, ViewRecord last) {
+        Base log = newestLog(voters, last);
         Candidate follower = Collections.max(
                 voters,
                 Comparator.comparing(
@@ -49,7 +49,7 @@ final class NewestDisk {
                 Trim.upTo(stable.index() < 0 ? Order.NONE : Order.of(stable), Roster.VOTERS_MAX));
     }
 
-    private static @Nullable Base newestLog(List<Candidate> voters) {
+    private static @Nullable Base newestLog(List<Candidate> voters, ViewRecord last) {
         List<Candidate> logs = new ArrayList<>(voters);
         logs.removeIf(voter -> !voter.report().holdsBase());
         if (logs.isEmpty()) {
@@ -66,7 +66,10 @@ final class NewestDisk {
         }
         Candidate nearest = Collections.min(
                 logs, Comparator.comparing(voter -> voter.report().last().distanceTo(end)));
-        return new Base(ViewRecord.Origin.RESTART, nearest.member(), viewId, end, Lineage.Loss.RESTORE);
+        // A member that was left out still has the slots that the next view dropped. States have gone on without them.
+        boolean isTrimKnown = last.origin() == ViewRecord.Origin.SURVIVORS && last.baseViewId() == viewId;
+        Trim kept = isTrimKnown ? Trim.min(List.of(end, last.trim())) : end;
+        return new Base(ViewRecord.Origin.RESTART, nearest.member(), viewId, kept, Lineage.Loss.RESTORE);
     }
 
     private static Base cut(Candidate source, long viewId, Trim end) {

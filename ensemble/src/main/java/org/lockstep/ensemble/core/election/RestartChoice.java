@@ -115,7 +115,7 @@ final class RestartChoice {
             return waitForRecovery(problem + ", and an older release or a featureLevel below "
                     + SharedSettings.LEVEL_HISTORIES + " keeps the servers from continuing by themselves");
         }
-        Base newest = NewestDisk.among(reports.candidates());
+        Base newest = NewestDisk.among(reports.candidates(), previous);
         return newest == null || newest.viewId() > previous.viewId()
                 ? waitForRecovery(problem)
                 : new Restart(newest, false);
@@ -141,7 +141,7 @@ final class RestartChoice {
 
     /** An older release does not report all that it has, and recover can salvage more of a damaged log. */
     private String newestServer() {
-        Base newest = NewestDisk.among(reports.candidates());
+        Base newest = NewestDisk.among(reports.candidates(), previous);
         boolean isKnown = reports.candidates().stream()
                 .allMatch(voter -> voter.progress().extent() != null
                         && (voter.report().holdsBase() || voter.extent().installedViewId() < previous.viewId()));
