@@ -253,7 +253,8 @@ final class Coordinator {
 
     /** Only a new ballot forgets the promise of a source that has failed, so a server that keeps crashing must not prolong this one. */
     private boolean mayChooseAgain() {
-        return context.peers.hears(value().source().serverId()) && proposer.attempt() <= CHOICES_PER_VOTER * value().voters().size();
+        return proposer.attempt() <= CHOICES_PER_VOTER * value().voters().size() && proposer.votes().stream().map(ViewChoice.Vote::from)
+                .anyMatch(process -> process.serverId() == value().source().serverId() && context.peers.hears(process));
     }
 
     void onRefused(Ballot promised) {
@@ -324,7 +325,8 @@ final class Coordinator {
                 }
             } else if (member.serverId() != context.self.serverId()) {
                 context.peers.joinFailed(member);
-                if (waitedInFull || !context.peers.isReachable(member)) { // a short stall is usual in a new process
+                // A short stall is usual in a new process, and a restart also invites servers that have not caught up.
+                if (value().origin() == ViewRecord.Origin.SURVIVORS && (waitedInFull || !context.peers.isReachable(member))) {
                     context.relapses.droppedOut(member);
                 }
                 context.out.note("gave up waiting for server " + member.serverId()

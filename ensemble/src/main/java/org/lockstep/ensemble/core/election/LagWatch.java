@@ -202,13 +202,18 @@ final class LagWatch {
         return context.awake.now() - headUnsyncedAt > patience;
     }
 
-    /** A missing append could also be the fault of a link, unless that member blames itself. */
+    /**
+     * A missing append could also be the fault of a link, unless that member blames itself. It gets a failure timeout,
+     * and more after each relapse, or two servers with slow disks would replace each other for ever.
+     */
     private boolean waitsForDiskOf(int rank) {
         if (hasFsyncedHead(rank)) {
             return false;
         }
+        int serverId = view.serverId(rank);
         return blocksHead(rank)
-                ? context.lagReports.of(view.serverId(rank), view.serverId(rank)) == StandbyReason.BUSY
+                ? context.lagReports.of(serverId, serverId) == StandbyReason.BUSY
+                        && context.awake.now() - headSince > context.relapses.periodOf(serverId) / 2
                 : !view.table().isFlushedByEnough(Order.rank(head), Order.index(head));
     }
 
