@@ -302,8 +302,14 @@ public final class BaseTransfers {
     private void copyState(MemberId source, Message.Transfer offer) {
         boolean isOffered = newest != null && newest.value().equals(offer.value()) && source.equals(offer.value().source());
         if (isOffered && mayCopyState && core.status().view() == null && (offer.value().isRestore() || !maySource() || isRefusedLong())) {
-            states.fetchToJoin(source.serverId());
+            // Once that view is decided, this server follows a member instead, and may soon be ahead of the copy.
+            states.fetchToJoin(source.serverId(), () -> isUndecided(offer.value()));
         }
+    }
+
+    private boolean isUndecided(ViewRecord view) {
+        ViewRecord decided = core.status().decided();
+        return decided == null || decided.viewId() < view.viewId();
     }
 
     private boolean maySource() {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.lockstep.ensemble.core.BulkReceiver;
@@ -57,6 +58,7 @@ public final class StateTransfers {
     private StateReceiver receiver;
     private Transport transport;
     private Effect.FetchState fetching;
+    private BooleanSupplier isFetchNeeded;
     private long copiesBegun;
     /** Why the last import did not fit. Read by the {@link #mover}. */
     private volatile StateDoesNotFitException lastLack;
@@ -117,6 +119,7 @@ public final class StateTransfers {
     /** The own state is of no use any more, or too old: that of the feeder is wanted. */
     void fetch(Effect.FetchState effect) {
         fetching = effect;
+        isFetchNeeded = () -> true;
         giveUpReceiving("switching to another server");
         arriving = false;
         loop.schedule(() -> {
@@ -137,9 +140,17 @@ public final class StateTransfers {
      * on it is under way for ever.
      */
     public void fetchToJoin(int sourceId) {
+        fetchToJoin(sourceId, () -> true);
+    }
+
+    /** The same, but the copy is discarded unless it {@code isNeeded} when it has arrived. */
+    void fetchToJoin(int sourceId, BooleanSupplier isNeeded) {
         if (fetching == null || fetching.feederId() != sourceId && receiver != null && receiver.isStalled(STALL_NANOS)) {
             LOG.info("This server cannot catch up with server {} from the log, so it requests a state transfer", sourceId);
             fetch(new Effect.FetchState(sourceId, TO_JOIN));
+        }
+        if (fetching.stream() == TO_JOIN) {
+            isFetchNeeded = isNeeded;
         }
     }
 
@@ -190,7 +201,7 @@ public final class StateTransfers {
         long number = ++copiesBegun;
         receiver = new StateReceiver(loop, mover, header -> beginImport(header, featureLevel), stream, received,
                 (mark, lost, lackOfSpace) -> {
-                    boolean isWanted = !over && fetching == asked;
+                    boolean isWanted = !over && fetching == asked && isFetchNeeded.getAsBoolean();
                     if (mark != null && isWanted) {
                         fetching = null;
                         taken.accept(Positions.ofMark(mark), lost);
