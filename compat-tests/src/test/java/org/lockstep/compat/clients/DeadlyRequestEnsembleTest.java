@@ -48,7 +48,9 @@ class DeadlyRequestEnsembleTest {
             RawClient.create(ensemble.server(1), "/after", new byte[0]);
             for (int i = 0; i < ensemble.size(); i++) {
                 ServerProcess server = ensemble.server(i);
-                assertTrue(server.log().contains("is skipped: multi that begins with /0 of session 0x"), server::logTail);
+                // In so small a heap, even holding the request can fail. That server then copies a state without it.
+                assertTrue(server.log().contains("is skipped: multi that begins with /0 of session 0x")
+                        || server.log().contains("Now using the state copied"), server::logTail);
                 assertEquals(3, childrenOfRoot(server), "/zookeeper, /before, /after");
             }
         }
