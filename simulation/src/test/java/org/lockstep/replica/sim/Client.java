@@ -300,16 +300,23 @@ final class Client {
     /** A request that goes into the history of {@code register}. */
     private void send(String register, Operation operation, int opcode, JuteWriter body, Answer answer) {
         if (canSend()) {
-            send(opcode, body, simulation.histories().note(register, operation, answer));
+            // A register's create comes on top of the pipeline. While it is refused, each attempt would add to the load for good.
+            send(opcode, body, simulation.histories().note(register, operation, answer), opcode != OpCode.CREATE);
         }
     }
 
     private void send(int opcode, JuteWriter body, Answer answer) {
+        send(opcode, body, answer, true);
+    }
+
+    private void send(int opcode, JuteWriter body, Answer answer, boolean asksAfterRefusal) {
         sendOnce(opcode, body, (err, zxid, reply) -> {
             if (err != ErrorCode.SYSTEM_ERROR || !simulation.hasHadLowDisk()) {
                 answer.came(err, zxid, reply);
+                ask();
+            } else if (asksAfterRefusal) {
+                ask();
             }
-            ask();
         });
     }
 

@@ -103,7 +103,7 @@ final class LockHolder {
     void freeze(int lastReads) {
         if (line != null) {
             line.dropsInput = true;
-            // A server that is short of memory gets to these reads late, and each renews the session.
+            // A server that is short of memory renews the session until it has got to these reads, or has hung up.
             line.frontend.onRequest(line.socket, () -> simulation.lifetimes().served(sessionId));
             line.socket.fillAfter(world.random().nextInt(2000));
             for (int i = 0; i < lastReads && line.isWelcome; i++) {

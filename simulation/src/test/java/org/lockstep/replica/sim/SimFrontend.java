@@ -83,6 +83,7 @@ final class SimFrontend {
                 requireFreshClock();
                 requestListeners.getOrDefault(arguments[0], () -> {}).run();
             } else if (method.getName().equals("onClosed")) {
+                requestListeners.getOrDefault(arguments[0], () -> {}).run();
                 SimulationFailure.require(frontend.refusals().count(Refusal.INTERNAL_ERROR) == 0,
                         "a connection is closed after an internal error");
             }
@@ -160,7 +161,7 @@ final class SimFrontend {
                 process.machine().serverId(), peakBytes, budgetBytes);
     }
 
-    /** Runs {@code listener} whenever the server takes in a request from that socket. */
+    /** Runs {@code listener} whenever the server takes in a request from that socket, and when it closes that. */
     void onRequest(SimSocket socket, Runnable listener) {
         requestListeners.put(socket.pipeline().last(), listener);
     }
