@@ -199,13 +199,14 @@ final class LagWatch {
         long patience = Math.max(
                 PATIENT_TIMEOUTS * meter.timeoutOf(view.serverId(rank), view.record()),
                 context.diskPace.viewChangeNanos());
+        if (blocksHead(rank) || context.relapses.countOf(view.serverId(rank)) > 0) {
+            // A failure timeout, and more after each relapse. Otherwise two slow disks would take turns for ever.
+            patience = Math.max(patience, context.relapses.periodOf(view.serverId(rank)) / 2);
+        }
         return context.awake.now() - headUnsyncedAt > patience;
     }
 
-    /**
-     * A missing append could also be the fault of a link, unless that member blames itself. It gets a failure timeout,
-     * and more after each relapse, or two servers with slow disks would replace each other for ever.
-     */
+    /** A missing append could also be the fault of a link, unless that member blames itself. */
     private boolean waitsForDiskOf(int rank) {
         if (hasFsyncedHead(rank)) {
             return false;
@@ -213,7 +214,6 @@ final class LagWatch {
         int serverId = view.serverId(rank);
         return blocksHead(rank)
                 ? context.lagReports.of(serverId, serverId) == StandbyReason.BUSY
-                        && context.awake.now() - headSince > context.relapses.periodOf(serverId) / 2
                 : !view.table().isFlushedByEnough(Order.rank(head), Order.index(head));
     }
 
