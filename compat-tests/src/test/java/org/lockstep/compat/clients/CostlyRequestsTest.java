@@ -161,7 +161,7 @@ class CostlyRequestsTest {
                 refused++;
             }
         }
-        assertEquals(2, refused, "64 MB hold the watches of two connections, and each refusal displaces one");
+        assertEquals(3, refused, "64 MB hold the watches of two connections, and no newcomer displaces them");
         RawClient modest = session();
         modest.send(1, OpCode.exists, new ExistsRequest("/modest", true));
         assertEquals(Code.NONODE.intValue(), modest.readReply().getErr(), "who has few watches can always have one more");
