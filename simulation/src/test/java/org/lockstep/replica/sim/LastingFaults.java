@@ -6,6 +6,7 @@ import static org.lockstep.replica.sim.World.SECOND;
 
 import java.io.PrintStream;
 import java.util.SplittableRandom;
+import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
@@ -154,7 +155,11 @@ final class LastingFaults {
     private long gapNanos(long neededFsyncNanos) {
         long noticeNanos = FAILURE_TIMEOUTS_PER_GAP * timeouts.failureNanos() + SECOND;
         if (fault == Fault.HUNG_DISK) {
-            noticeNanos += timeouts.lag().isEnabled() ? 4 * timeouts.lag().timeoutNanos() : timeouts.slowNanos();
+            // A measured lag timeout is at least the five fsyncs of a view change.
+            long lagNanos = timeouts.lag().timeoutNanos() == LagOptions.MEASURED
+                    ? Math.min(timeouts.failureNanos(), 5 * neededFsyncNanos)
+                    : timeouts.lag().timeoutNanos();
+            noticeNanos += timeouts.lag().isEnabled() ? 4 * lagNanos : timeouts.slowNanos();
         }
         return noticeNanos + FSYNCS_PER_GAP * neededFsyncNanos + ROUND_TRIPS_PER_GAP * roundTripNanos;
     }
