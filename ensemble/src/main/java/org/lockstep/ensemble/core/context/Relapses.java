@@ -43,6 +43,7 @@ public final class Relapses {
     private static final class Departures {
         int exits;
         int demotions;
+        int diskAlarms;
         long leftAt;
         long outsideAt;
         long sickAt;
@@ -96,6 +97,19 @@ public final class Relapses {
         departures.leftAt = context.now;
     }
 
+    /** This member ends the view because of that voter's disk. If the disk is only slow, the voter may stay. */
+    public void diskSeemsHung(int serverId) {
+        Departures departures = recordOf(serverId);
+        departures.diskAlarms = Math.min(DEPARTURES_MAX, departures.diskAlarms + 1);
+        departures.outsideAt = context.now;
+    }
+
+    /** How much longer that voter's disk may take after such alarms, or a slow one would end view after view. */
+    public long extraDiskNanos(int serverId) {
+        Departures departures = voters.get(serverId);
+        return departures == null ? 0 : timeouts((1 << departures.diskAlarms) - 1);
+    }
+
     /** Takes over the count of this server's previous incarnation. */
     public void inherit(int demotions) {
         recordOf(context.self.serverId()).demotions = demotions;
@@ -126,6 +140,7 @@ public final class Relapses {
                 }
             } else if (context.now - departures.outsideAt >= timeouts(FORGIVEN_AFTER_TIMEOUTS)) {
                 departures.outsideAt = context.now;
+                departures.diskAlarms = Math.max(0, departures.diskAlarms - 1);
                 departures.exits = Math.max(0, departures.exits - 1);
                 departures.demotions = Math.max(0, departures.demotions - 1);
             }

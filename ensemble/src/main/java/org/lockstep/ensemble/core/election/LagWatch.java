@@ -199,11 +199,10 @@ final class LagWatch {
         long patience = Math.max(
                 PATIENT_TIMEOUTS * meter.timeoutOf(view.serverId(rank), view.record()),
                 context.diskPace.viewChangeNanos());
-        if (blocksHead(rank) || context.relapses.countOf(view.serverId(rank)) > 0) {
-            // A failure timeout, and more after each relapse. Otherwise two slow disks would take turns for ever.
-            patience = Math.max(patience, context.relapses.periodOf(view.serverId(rank)) / 2);
+        if (blocksHead(rank)) {
+            patience = Math.max(patience, context.options.failureTimeoutNanos());
         }
-        return context.awake.now() - headUnsyncedAt > patience;
+        return context.awake.now() - headUnsyncedAt > patience + context.relapses.extraDiskNanos(view.serverId(rank));
     }
 
     /** A missing append could also be the fault of a link, unless that member blames itself. */
@@ -288,6 +287,9 @@ final class LagWatch {
         for (long left = lagging; left != 0; left &= left - 1) {
             int rank = Long.numberOfTrailingZeros(left);
             StandbyReason reason = report.getOrDefault(view.serverId(rank), StandbyReason.STALLED);
+            if (hasHungDisk(rank)) {
+                context.relapses.diskSeemsHung(view.serverId(rank));
+            }
             context.out.note("is moving server " + view.serverId(rank) + " to standby: " + reason.description());
         }
         return lagging;
