@@ -67,7 +67,8 @@ final class NewestDisk {
         Candidate nearest = Collections.min(
                 logs, Comparator.comparing(voter -> voter.report().last().distanceTo(end)));
         // A member that was left out still has the slots that the next view dropped. States have gone on without them.
-        boolean isTrimKnown = last.origin() == ViewRecord.Origin.SURVIVORS && last.baseViewId() == viewId;
+        boolean isTrimKnown =
+                last.origin() != ViewRecord.Origin.RESTART_CUT && !last.isRestore() && last.baseViewId() == viewId;
         Trim kept = isTrimKnown ? Trim.min(List.of(end, last.trim())) : end;
         return new Base(ViewRecord.Origin.RESTART, nearest.member(), viewId, kept, Lineage.Loss.RESTORE);
     }
