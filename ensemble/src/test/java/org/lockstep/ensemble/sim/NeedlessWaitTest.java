@@ -4,16 +4,12 @@ import static org.lockstep.ensemble.core.member.PlantedBug.edit;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.lockstep.ensemble.core.Ballot;
-import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
@@ -25,8 +21,6 @@ class NeedlessWaitTest {
         SLOW_SPARE_BESIDE_HUNG_DISK(edit("election/Suspicion", "(areAllReachable(mask) ?", "(false ?")),
         HUNG_APPEND_BESIDE_SPARE(edit("election/LagWatch", "return blocksHead(rank)", "return false")),
         HUNG_PROMISE_BESIDE_SPARE(edit("election/ViewChoice", "(voterIds, takesAnySpare)", "(voterIds, false)")),
-        JOINER_REPLACED_DURING_RESTART(edit("election/Coordinator", "shouldJoinRestart(vote.from())", "false")),
-        JOINER_REPLACED_LATE(edit("election/Coordinator", "|| mayChooseAgain()", "")),
         EXIT_DURING_HANDOVER(edit("election/ViewChoice", "peers.isReachable(member)", "peers.hears(member)")),
         DEATHS_DURING_DEMOTION(edit("election/ViewChoice", ".filter(context.peers::hears)", "")),
         STANDBY_NEEDED_TO_VOTE(
@@ -54,9 +48,6 @@ class NeedlessWaitTest {
             case SLOW_SPARE_BESIDE_HUNG_DISK -> slowSpareBesideHungDisk();
             case HUNG_APPEND_BESIDE_SPARE -> hungAppendBesideSpare();
             case HUNG_PROMISE_BESIDE_SPARE -> hungPromiseBesideSpare();
-            case JOINER_REPLACED_DURING_RESTART -> joinerReplacedDuringRestart(0);
-            case JOINER_REPLACED_LATE ->
-                LongStream.range(0, 4).forEach(step -> joinerReplacedDuringRestart(6 * SECOND + step * 25 * MILLI));
             case EXIT_DURING_HANDOVER ->
                 LongStream.range(0, 10).forEach(step -> exitDuringHandover((150 + 10 * step) * MILLI));
             case DEATHS_DURING_DEMOTION -> deathsDuringDemotion();
@@ -94,36 +85,6 @@ class NeedlessWaitTest {
         outage.node(1).hangFlushes();
         outage.node(1).planViewChange();
         outage.requireWrites(1300 * MILLI, 3 * SECOND);
-    }
-
-    /** A joiner that has copied a state also returns as a new incarnation. */
-    private static void joinerReplacedDuringRestart(long afterNanos) {
-        Outage outage = new Outage(
-                Outage.config(1, 3, FsyncPolicy.DURABLE, PlantedBug.NONE),
-                settings -> settings.setFailureTimeout(5 * SECOND));
-        outage.node(3).die();
-        outage.node(2).kill(false);
-        outage.node(1).kill(false);
-        outage.node(1).start();
-        outage.node(2).start();
-        int[] joinerId = {0};
-        Set<Ballot> ballots = new HashSet<>();
-        outage.simulation.network().watch((message, from) -> {
-            if (message instanceof Message.TransferRequest request) {
-                joinerId[0] = request.joinerId();
-                ballots.add(request.ballot());
-            }
-        });
-        outage.simulation.runUntil(outage.simulation.now() + 60 * SECOND, () -> joinerId[0] != 0);
-        outage.node(joinerId[0]).slowDown(1_000_000);
-        outage.runFor(afterNanos);
-        outage.node(joinerId[0]).kill(false);
-        outage.node(joinerId[0]).slowDown(1);
-        outage.node(joinerId[0]).start();
-        outage.requireWrites(2 * SECOND, SECOND);
-        if (ballots.size() > 1) {
-            throw new SimulationFailure("the restart still needs a back-off and a second ballot: " + ballots);
-        }
     }
 
     private static void exitDuringHandover(long afterNanos) {

@@ -22,7 +22,8 @@ class QueuedLinkTest {
     @Tag("planted")
     @Test
     void itReturnsEarlyIfMissingAnswersDoNotCount() {
-        SourceEdit bug = PlantedBug.edit("election/LagWatch", "meter.unansweredNanos(serverId) > context", "0 > context");
+        SourceEdit bug =
+                PlantedBug.edit("election/LagWatch", "meter.unansweredNanos(serverId) > context", "0 > context");
         new PlantedCore(List.of(bug)).assertFinds("has returned", QueuedLinkTest::run);
     }
 

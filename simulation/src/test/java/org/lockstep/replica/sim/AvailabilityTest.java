@@ -44,6 +44,12 @@ class AvailabilityTest {
                 "expires \\d+ ms after an answer"),
         CUT_COUNTS_THE_STANDBY(
                 Mode.STANDBY_POWER_LOSS, PlantedBug.CUT_IGNORES_STANDBY.edits(), "which the standby had applied"),
+        LATE_COPY_IS_DISCARDED(
+                Mode.LATE_STATE_COPY,
+                "server/replica/src/main/java/org/lockstep/replica/catchup/BaseTransfers",
+                "() -> isUndecided(offer.value())",
+                "() -> true",
+                "starts over with an outdated copy"),
         WRITERS_ARE_SLOWED(
                 Mode.RETURNING_VOTER,
                 "server/replica/src/main/java/org/lockstep/replica/intake/RequestIntake",

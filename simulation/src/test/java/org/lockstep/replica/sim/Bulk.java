@@ -4,6 +4,7 @@ import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.BulkSender;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.TransportListener;
+import org.lockstep.replica.catchup.BulkHead;
 
 /** A bulk stream between two servers: of each end's callbacks the last one comes once, whoever ends it. */
 final class Bulk implements BulkSender {
@@ -16,6 +17,7 @@ final class Bulk implements BulkSender {
     private End receiving;
     private BulkReceiver receiver;
     private int room;
+    private boolean isState;
     private boolean senderDone;
     private boolean receiverDone;
 
@@ -47,6 +49,7 @@ final class Bulk implements BulkSender {
     }
 
     void open(byte[] head) {
+        isState = head[0] == BulkHead.Kind.STATE.ordinal();
         if (!network.areConnected(from.self().serverId(), to)) {
             fail("not connected");
             return;
@@ -135,6 +138,14 @@ final class Bulk implements BulkSender {
 
     @Override
     public void finish() {
+        if (isState) {
+            network.afterStateCopy(this::sendEnd);
+        } else {
+            sendEnd();
+        }
+    }
+
+    private void sendEnd() {
         forth(0, () -> receiving.tell(() -> {
             if (!receiverDone) {
                 receiverDone = true;

@@ -51,6 +51,7 @@ record FaultSearch(Mode mode, List<SourceEdit> edits) {
         FAILED_FSYNC(Races::powerLossAfterAFailedFsync),
         ISOLATED_MEMBER(Races::pingsAtAnIsolatedMember),
         ALL_MEMBERS_LEAVE(Races::allMembersLeave),
+        LATE_STATE_COPY(LateStateCopy::run),
         SLOW_DISKS(LastingFaults::deathAmongSlowDisks),
         SLOW_SPARE(LastingFaults::deathBesideASlowSpare),
         HUNG_DISK(LastingFaults::hungDiskBesideASpare),

@@ -32,6 +32,7 @@ final class Network {
     private final boolean[][] connected;
     private final End[] ends;
     private final long[] distanceNanos;
+    private long stateCopyNanos;
     private int faultyServer;
     private LinkFault linkFault;
 
@@ -173,6 +174,19 @@ final class Network {
                     breakLink(from, to);
                 }
             });
+        }
+    }
+
+    /** Every state transfer takes this much longer, as if the state were large. */
+    void setStateCopyNanos(long nanos) {
+        stateCopyNanos = nanos;
+    }
+
+    void afterStateCopy(Runnable end) {
+        if (stateCopyNanos == 0) {
+            end.run();
+        } else {
+            world.after(stateCopyNanos, end);
         }
     }
 
