@@ -124,7 +124,8 @@ public enum PlantedBug {
             edit("election/Acceptor", "accept.value().origin() == ViewRecord.Origin.RESTART_CUT", "false"),
             edit("election/Coordinator", "serverId != value().source().serverId()", "false")),
     /** A cut goes ahead although a member has returned with the writes that it drops. */
-    CUT_IGNORES_RETURN(edit("election/Coordinator", "choice.outdates(vote, value())", "false")),
+    CUT_IGNORES_RETURN(edit("election/Coordinator", "choice.outdates(vote, value())", "false"),
+            edit("election/Coordinator", "shouldJoinRestart(vote.from())", "false")),
     /** A member is demoted for a pause although the others pause just as much. */
     DEMOTIONS_ALWAYS_GAIN(
             edit("context/LagMeter", "long hiccup = hiccupWithout(serverId, view);", "if (true) { return shortest; } long hiccup = 0;")),
