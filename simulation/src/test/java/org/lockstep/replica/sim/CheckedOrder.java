@@ -96,7 +96,14 @@ final class CheckedOrder implements InvocationHandler {
 
     /** Such a session ends before its time, and must. */
     private boolean hasSeenLostWrites(long sessionId) {
-        return zxidsSeen.containsKey(sessionId) && lostWrites.includes(zxidsSeen.get(sessionId));
+        Long zxid = zxidsSeen.get(sessionId);
+        return zxid != null && (lostWrites.includes(zxid) || hasLostItsReconnection(sessionId, zxid));
+    }
+
+    /** A reconnection is a write without a zxid. If it is the first one lost, its client has seen more than the state can explain. */
+    private boolean hasLostItsReconnection(long sessionId, long zxid) {
+        return lostWrites.includes(zxid + 1) && simulation.settings().policyOf(zxid).isLazy()
+                && zxid > replica.state().highestVisibleZxid(sessionId);
     }
 
     /** So does one whose watches are refused again and again, but only in answer to a handshake, so that its client knows. */

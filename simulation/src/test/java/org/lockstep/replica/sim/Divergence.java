@@ -107,7 +107,7 @@ final class Divergence {
                 .mapToObj(simulation::machine)
                 .toList();
         boolean equal = world.runTo(
-                () -> simulation.isWhole()
+                () -> machines.stream().allMatch(Divergence::serves)
                         && machines.stream()
                                         .map(machine -> machine.stored().hasChangedNode())
                                         .distinct()
@@ -115,6 +115,7 @@ final class Divergence {
                                 == 1,
                 RECOVERY_NANOS);
         require(equal, "the states do not converge%n%s", simulation);
+        simulation.awaitWhole();
     }
 
     private static boolean serves(Machine machine) {
