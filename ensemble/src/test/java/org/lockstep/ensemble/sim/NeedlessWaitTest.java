@@ -21,6 +21,7 @@ class NeedlessWaitTest {
         SLOW_SPARE_BESIDE_HUNG_DISK(edit("election/Suspicion", "(areAllReachable(mask) ?", "(false ?")),
         HUNG_APPEND_BESIDE_SPARE(edit("election/LagWatch", "return blocksHead(rank)", "return false")),
         HUNG_PROMISE_BESIDE_SPARE(edit("election/ViewChoice", "(voterIds, takesAnySpare)", "(voterIds, false)")),
+        HUNG_PROMISE_AMONG_SLOW_DISKS(edit("election/Deadlines", "byStandby ?", "false ?")),
         EXIT_DURING_HANDOVER(edit("election/ViewChoice", "peers.isReachable(member)", "peers.hears(member)")),
         DEATHS_DURING_DEMOTION(edit("election/ViewChoice", ".filter(context.peers::hears)", "")),
         STANDBY_NEEDED_TO_VOTE(
@@ -48,6 +49,7 @@ class NeedlessWaitTest {
             case SLOW_SPARE_BESIDE_HUNG_DISK -> slowSpareBesideHungDisk();
             case HUNG_APPEND_BESIDE_SPARE -> hungAppendBesideSpare();
             case HUNG_PROMISE_BESIDE_SPARE -> hungPromiseBesideSpare();
+            case HUNG_PROMISE_AMONG_SLOW_DISKS -> hungPromiseAmongSlowDisks();
             case EXIT_DURING_HANDOVER ->
                 LongStream.range(0, 10).forEach(step -> exitDuringHandover((150 + 10 * step) * MILLI));
             case DEATHS_DURING_DEMOTION -> deathsDuringDemotion();
@@ -85,6 +87,17 @@ class NeedlessWaitTest {
         outage.node(1).hangFlushes();
         outage.node(1).planViewChange();
         outage.requireWrites(1300 * MILLI, 3 * SECOND);
+    }
+
+    private static void hungPromiseAmongSlowDisks() {
+        Outage outage =
+                new Outage(Outage.config(1, 3, FsyncPolicy.DURABLE, PlantedBug.NONE), settings -> settings.pin(3));
+        outage.node(1).setFsyncNanos(40 * MILLI);
+        outage.node(2).setFsyncNanos(40 * MILLI);
+        outage.runFor(3 * SECOND);
+        outage.node(1).stickDisk();
+        outage.node(1).planViewChange();
+        outage.requireWrites(1250 * MILLI, SECOND);
     }
 
     private static void exitDuringHandover(long afterNanos) {

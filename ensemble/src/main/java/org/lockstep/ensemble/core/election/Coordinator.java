@@ -88,6 +88,9 @@ final class Coordinator {
      */
     private void sendAll(boolean sparesStandbys) {
         sentAt = context.now;
+        if (!sparesStandbys) {
+            deadlines.allAsked();
+        }
         Message prepare = new Message.Prepare(viewId(), ballot, previous);
         Message accept = phase() == Phase.ACCEPT ? new Message.Accept(viewId(), ballot, value()) : null;
         for (int serverId : acceptors()) {
@@ -220,7 +223,7 @@ final class Coordinator {
             deadlines.ownPromise();
         }
         if (choice.isQuorum(proposer.votes().size())) {
-            deadlines.majorityPromised();
+            deadlines.majorityPromised(previous != null && previous.memberOn(from.serverId()) == null);
         }
         reconsider(vote);
         choose();

@@ -21,8 +21,9 @@ final class Deadlines {
     private final long startedAt;
     private long phaseStartedAt;
     private long allowanceNanos;
-    /** How long a majority took to promise. */
-    private long majorityNanos = NEVER;
+    private long allAskedAt = NEVER;
+    /** When the missing promises become late. */
+    private long lateAt = NEVER;
 
     private boolean hasOwnPromise;
 
@@ -43,16 +44,22 @@ final class Deadlines {
         hasOwnPromise = true;
     }
 
-    /** A majority has promised. */
-    void majorityPromised() {
-        majorityNanos = Math.min(majorityNanos, context.now - startedAt);
+    /** The voters outside the view are being asked too. */
+    void allAsked() {
+        allAskedAt = Math.min(allAskedAt, context.now);
+    }
+
+    /** A majority has promised. If a standby was the last, the wait before it was asked says nothing about disks. */
+    void majorityPromised(boolean byStandby) {
+        if (lateAt == NEVER) {
+            long askedAt = byStandby ? Math.min(allAskedAt, context.now) : startedAt;
+            lateAt = context.now + ALLOWANCE_FACTOR * (context.now - askedAt);
+        }
     }
 
     /** By how much a missing promise is late, compared with those of the majority; 0 if it is not. */
     long lateNanos() {
-        return majorityNanos == NEVER
-                ? 0
-                : Math.max(0, context.now - startedAt - (1 + ALLOWANCE_FACTOR) * majorityNanos);
+        return context.now > lateAt ? context.now - lateAt : 0;
     }
 
     void phaseBegins() {
