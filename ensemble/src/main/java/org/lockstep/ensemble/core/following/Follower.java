@@ -120,6 +120,8 @@ final class Follower {
         }
         if (phase == Phase.IDLE || !feederServes(decidedViewId) || isFeederLeftOut(decided)) {
             choose(decidedViewId);
+        } else if (hasTakenNothing()) {
+            follow(feederId); // it has skipped the feeds, and only this feeder keeps its log for it
         } else if (phase == Phase.FOLLOWING && context.now - ackedAt >= context.options.resendNanos()) {
             acknowledge();
         }
@@ -134,8 +136,12 @@ final class Follower {
         if (viewId >= decidedViewId) {
             abreastAt = context.running.now();
         }
-        boolean silent = phase == Phase.FOLLOWING && context.running.now() - heardAt > context.options.failureTimeoutNanos();
+        boolean silent = hasTakenNothing() && !isFed();
         return viewId > 0 && !silent && context.running.now() - abreastAt <= context.options.failureTimeoutNanos();
+    }
+
+    private boolean hasTakenNothing() {
+        return phase == Phase.FOLLOWING && context.running.now() - heardAt > context.options.failureTimeoutNanos();
     }
 
     private void choose(long decidedViewId) {
