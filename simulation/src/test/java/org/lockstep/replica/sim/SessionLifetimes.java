@@ -115,7 +115,7 @@ final class SessionLifetimes {
                 .mapToObj(simulation::machine)
                 .filter(Machine::isUp)
                 .toList();
-        if (!simulation.network().isHealthy() || !running.stream().allMatch(Machine::isHealthy)) {
+        if (!simulation.network().isHealthy() || !running.stream().allMatch(machine -> machine.isHealthy() && !machine.isStopping())) {
             return null;
         }
         List<ViewRecord> views = running.stream()
