@@ -130,7 +130,8 @@ public enum PlantedBug {
     DEMOTIONS_ALWAYS_GAIN(
             edit("context/LagMeter", "long hiccup = hiccupWithout(serverId, view);", "if (true) { return shortest; } long hiccup = 0;")),
     /** A member is demoted only if it stalls all the others at the same moment. */
-    DELAYS_NOT_ADDED_UP(edit("context/LagMeter", "long harm = server(serverId).harm;", "long harm = 0;")),
+    DELAYS_NOT_ADDED_UP(edit("context/LagMeter", "long harm = server(serverId).harm;", "long harm = 0;"),
+            edit("election/LagWatch", "meter.unansweredNanos(serverId) > context", "0 > context")),
     FREEZES_ARE_HICCUPS(edit("context/LagMeter", "server.forgetDelays();", "")),
     DEAF_MEMBER_TOLERATED(edit("election/LagWatch", " || receivesNothing(rank, waited)", "")),
     RESTART_CLEARS_FAILED_JOINS(edit("context/Peers", "peer.member = from;", "peer.member = from; peer.forgetFailedJoins();")),
