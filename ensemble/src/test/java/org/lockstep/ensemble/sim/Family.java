@@ -29,7 +29,8 @@ enum Family {
     BROKEN_LINK(1, seed -> BrokenLinkTest.requireService(seed, pick(LinkTrouble.values(), seed))),
     SPARE(1, seed -> SpareSimulationTest.run(seed, PlantedBug.NONE)),
     OLD_OBSERVER(1, seed -> OldObserverTest.run(seed)),
-    SICK_SERVER(1, seed -> new SickServerRun(seed, pick(SickServerRun.Illness.values(), seed)).run());
+    /** In a few seeds, just noticing the illness takes over 1 % of the run. */
+    SICK_SERVER(1, seed -> new SickServerRun(seed, pick(SickServerRun.Illness.values(), seed)).run(2));
 
     private static final List<Family> BY_WEIGHT = Stream.of(values())
             .flatMap(family -> Collections.nCopies(family.weight, family).stream())

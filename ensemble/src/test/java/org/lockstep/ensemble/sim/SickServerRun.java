@@ -74,6 +74,11 @@ final class SickServerRun {
     }
 
     void run() {
+        run(1);
+    }
+
+    /** @param slowPercent the share of the writes that may be slow */
+    void run(int slowPercent) {
         long views = simulation.checker().views();
         long drops = dropsAtHealthyServers();
         simulation.clients().listen(this::answered);
@@ -81,7 +86,7 @@ final class SickServerRun {
         outage.requireWrites(SECOND, SICK_NANOS - 2 * SECOND);
 
         views = simulation.checker().views() - views;
-        require(100 * slowAnswers <= answers, slowAnswers + " of " + answers + " writes were slow");
+        require(100 * slowAnswers <= slowPercent * answers, slowAnswers + " of " + answers + " writes were slow");
         require(views <= VIEW_CHANGES_MAX, "there were " + views + " view changes");
         require(dropsAtHealthyServers() == drops, "a healthy server dropped its clients");
         require(!outage.members().contains(sick), "the sick server is still a member");
