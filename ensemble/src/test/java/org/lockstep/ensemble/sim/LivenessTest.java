@@ -193,6 +193,8 @@ class LivenessTest {
             // Of two members that stop at once, one may have to stay until the spare is ready: one more view change.
             gapNanos += fault == SecondFault.PLANNED_STOP && voters == 5 ? 6 * fsyncNanos : 0;
             gapNanos += fault == SecondFault.HUNG_DISK ? 4 * fsyncNanos : 0; // until it differs from a slow one
+            // A hung member may begin to admit the standby just before then, and keep that ballot for a slow timeout.
+            gapNanos += fault == SecondFault.HUNG_DISK && outage.members().size() < voters ? 8 * fsyncNanos : 0;
         }
         outage.requireWrites(gapNanos, 4 * FAILURE_TIMEOUT_NANOS + 4 * fsyncNanos);
     }
