@@ -97,7 +97,7 @@ final class WireLine {
 
     /** Judged in a step of its own, as Netty swallows failures. */
     private void closed() {
-        if (closeXid != 0) {
+        if (closeXid != 0 && !client.mayBeRefusedWatches()) { // a refused watch ends the connection before any later answer
             world.after(0, () -> SimulationFailure.require(!client.isOn(this) || !order.owesAnswerToClose(closeXid),
                     "%s loses its connection before the answer to its close", client));
         }
