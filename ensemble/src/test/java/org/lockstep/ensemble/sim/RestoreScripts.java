@@ -98,6 +98,20 @@ final class RestoreScripts {
         }
     }
 
+    /** The newest log is that of server 3, which has promised as a standby before its state was written. */
+    static void besideAStandbysPromise(ScriptedRun run) {
+        Copies copies = Copies.take(run);
+        run.node(3).skipCheckpoints();
+        changeView(run);
+        run.node(3).setLowDisk(true, false);
+        run.awaitView(1, 2);
+        run.kill(2);
+        run.await("promise of the standby", run.node(3).disk()::hasPromised);
+        run.kill(3);
+        run.node(3).setLowDisk(false, false);
+        copies.restore(run);
+    }
+
     private static void changeView(ScriptedRun run) {
         run.node(1).planViewChange();
         run.runMillis(500);

@@ -49,6 +49,10 @@ class RestoredDisksTest {
                 Script.RESTORE_BESIDE_DROPPED_SLOTS,
                 "dropped slots",
                 edit("election/NewestDisk", "isTrimKnown ?", "false ?")),
+        STANDBY_HIDES_ITS_LOG(
+                Script.RESTORE_BESIDE_A_STANDBYS_PROMISE,
+                "without the report",
+                edit("election/Acceptor", "orOlderLog(report)", "report")),
         MISSING_VOTER_NOT_AWAITED(
                 Script.RESTORE_OF_DIFFERENT_AGES,
                 "without the report",

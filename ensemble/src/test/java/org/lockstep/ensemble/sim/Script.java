@@ -32,6 +32,7 @@ enum Script implements Scenario {
     READER_SEEMS_DEAD(3, DURABLE, Script::readerSeemsDead),
     RESTORE_IN_SAME_VIEW(3, DURABLE, RestoreScripts::inSameView),
     RESTORE_BESIDE_DROPPED_SLOTS(3, DURABLE, RestoreScripts::besideDroppedSlots),
+    RESTORE_BESIDE_A_STANDBYS_PROMISE(3, DURABLE, RestoreScripts::besideAStandbysPromise),
     RESTORE_BEHIND_LATER_VIEW(3, DURABLE, RestoreScripts::behindLaterView),
     RESTORE_BEHIND_FOLLOWER(3, DURABLE, RestoreScripts::behindFollower),
     RESTORE_OF_DIFFERENT_AGES(3, DURABLE, RestoreScripts::ofDifferentAges);

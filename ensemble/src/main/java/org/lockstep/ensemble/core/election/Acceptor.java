@@ -201,8 +201,17 @@ public final class Acceptor {
     private void answer(int from) {
         context.settings.sendTo(from, recordNumber); // the coordinator chooses as soon as it has the promise
         Report report = lostBase ? Report.withoutBase(record.viewId() - 1) : record.report();
-        context.out.sendAfter(recordNumber, from, new Message.Promise(record.viewId(), record.promised(), report,
+        context.out.sendAfter(recordNumber, from, new Message.Promise(record.viewId(), record.promised(), orOlderLog(report),
                 record.acceptedBallot(), record.accepted(), progress()));
+    }
+
+    /**
+     * A standby promises without the log of the view that it has left. Its next process can read that log, and after a restore of the
+     * other disks it may be the newest. No other choice uses a log from before the last view.
+     */
+    private Report orOlderLog(Report stored) {
+        Report found = disk.report(record.viewId() - 1);
+        return !stored.holdsBase() && found.viewId() < record.viewId() - 1 ? found : stored;
     }
 
     /** Whether a restart may have to cut the log of the last view. */
