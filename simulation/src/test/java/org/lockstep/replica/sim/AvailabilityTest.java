@@ -50,6 +50,12 @@ class AvailabilityTest {
                 "() -> isUndecided(offer.value())",
                 "() -> true",
                 "starts over with an outdated copy"),
+        STALLED_COPY_IS_GIVEN_UP(
+                Mode.STALLED_STATE_COPY,
+                "server/replica/src/main/java/org/lockstep/replica/catchup/StateTransfers",
+                "watchForStall(receiver, asked);",
+                "",
+                "never given up"),
         WRITERS_ARE_SLOWED(
                 Mode.RETURNING_VOTER,
                 "server/replica/src/main/java/org/lockstep/replica/intake/RequestIntake",

@@ -52,6 +52,7 @@ record FaultSearch(Mode mode, List<SourceEdit> edits) {
         ISOLATED_MEMBER(Races::pingsAtAnIsolatedMember),
         ALL_MEMBERS_LEAVE(Races::allMembersLeave),
         LATE_STATE_COPY(LateStateCopy::run),
+        STALLED_STATE_COPY(LateStateCopy::runWithStalledSender),
         SLOW_DISKS(LastingFaults::deathAmongSlowDisks),
         SLOW_SPARE(LastingFaults::deathBesideASlowSpare),
         HUNG_DISK(LastingFaults::hungDiskBesideASpare),

@@ -9,15 +9,34 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.settings.ReplicaOptions;
 
-/**
- * In a full-cluster restart, server 3 begins to copy the state of server 1, whose log is short. The others go on
- * without it, and it catches up from the longer log of server 2. The copy arrives once it is a member again.
- */
+/** Server 3 has been away, and its copy of another server's state is late. */
 final class LateStateCopy {
     private static final long COPY_NANOS = 8 * SECOND;
 
     private LateStateCopy() {}
 
+    /** Its sender keeps running, but never finishes. */
+    static void runWithStalledSender(long number) {
+        Simulation simulation = new Simulation(SimConfig.withDefaultTimeouts(number, 3, 0, FsyncPolicy.DURABLE), null);
+        simulation.machine(1).overrides.options = usual -> trimmingEvery(500, usual);
+        simulation.machine(2).overrides.options = usual -> trimmingEvery(500, usual);
+        simulation.runScript(() -> {
+            World world = simulation.world();
+            writeWithoutThird(simulation);
+            simulation.network().setStateCopyNanos(3600 * SECOND);
+            simulation.machine(3).start();
+            world.runUntil(world.now() + 2 * SECOND);
+            simulation.network().setStateCopyNanos(0);
+            require(world.runTo(simulation::isWhole, 15 * SECOND), "a stalled copy is never given up");
+            simulation.finish();
+            return null;
+        });
+    }
+
+    /**
+     * In a full-cluster restart, it copies the state of server 1, whose log is short. The others go on without it, and
+     * it catches up from the longer log of server 2. The copy arrives once it is a member again.
+     */
     static void run(long number) {
         SimConfig config = SimConfig.withDefaultTimeouts(number, 3, 0, FsyncPolicy.DURABLE);
         Simulation simulation = new Simulation(config, null);
@@ -30,10 +49,7 @@ final class LateStateCopy {
         World world = simulation.world();
         List<Machine> machines = List.of(simulation.machine(1), simulation.machine(2), simulation.machine(3));
         Machine late = simulation.machine(3);
-        late.kill(false);
-        WriteProbe writes = new WriteProbe(simulation);
-        writes.requireWrites(3 * SECOND, 5 * SECOND);
-        writes.stop();
+        writeWithoutThird(simulation);
         world.runUntil(world.now() + 200 * MILLI);
 
         simulation.network().setStateCopyNanos(COPY_NANOS);
@@ -47,6 +63,13 @@ final class LateStateCopy {
                 "a member starts over with an outdated copy");
         simulation.finish();
         return null;
+    }
+
+    private static void writeWithoutThird(Simulation simulation) {
+        simulation.machine(3).kill(false);
+        WriteProbe writes = new WriteProbe(simulation);
+        writes.requireWrites(3 * SECOND, 5 * SECOND);
+        writes.stop();
     }
 
     private static ReplicaOptions trimmingEvery(int millis, ReplicaOptions usual) {

@@ -43,6 +43,7 @@ public final class StateTransfers {
     private static final long PATIENCE_MILLIS = 5000;
 
     private static final long STALL_NANOS = 1_000_000_000;
+    private static final long FIRST_GIVE_UP_NANOS = 10_000_000_000L;
 
     private final MainLoop loop;
     private final StateCopies copies;
@@ -60,6 +61,7 @@ public final class StateTransfers {
     private Effect.FetchState fetching;
     private BooleanSupplier isFetchNeeded;
     private long copiesBegun;
+    private long giveUpNanos = FIRST_GIVE_UP_NANOS;
     /** Why the last import did not fit. Read by the {@link #mover}. */
     private volatile StateDoesNotFitException lastLack;
     /** On the {@link #mover}. */
@@ -214,7 +216,21 @@ public final class StateTransfers {
                         failed(asked);
                     }
                 });
+        watchForStall(receiver, asked);
         return receiver;
+    }
+
+    /** A sender whose disk hangs stays a member if the view needs it, so nothing else would make this server ask another. */
+    private void watchForStall(StateReceiver watched, Effect.FetchState asked) {
+        if (over || receiver != watched || fetching != asked) {
+            return;
+        }
+        if (watched.isStalled(giveUpNanos)) {
+            giveUpReceiving("server " + asked.feederId() + " has sent nothing for " + giveUpNanos / 1_000_000_000 + " s");
+            giveUpNanos *= 2; // the senders may just be that slow
+        } else {
+            loop.schedule(() -> watchForStall(watched, asked), RETRY_MILLIS);
+        }
     }
 
     /** Release 0.4.0 announces no size, so each attempt to copy its state fills the disk before it fails. */
