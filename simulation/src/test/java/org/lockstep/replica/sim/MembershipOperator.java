@@ -248,6 +248,12 @@ final class MembershipOperator {
     }
 
     /** The newest view that any server knows to be decided, or has installed. */
+    /** A new voter that has missed the change has no vote yet. */
+    boolean hasVoterWithoutDisk() {
+        ViewRecord view = newestView();
+        return view != null && view.voters().stream().anyMatch(voter -> !voter.hasDisk());
+    }
+
     private @Nullable ViewRecord newestView() {
         return machines()
                 .flatMap(machine -> Stream.of(

@@ -62,7 +62,7 @@ final class Nemesis {
 
     /** One disk at a time, whatever else is wrong: the next loss waits until all voters have been in one view. */
     private void loseDisk(Machine machine, boolean whole) {
-        if (config.voters() > 1 && simulation.hasAllDisks()) {
+        if (config.voters() > 1 && simulation.hasAllDisks() && !simulation.operator().hasVoterWithoutDisk()) {
             simulation.diskLost();
             down(machine.serverId(), false);
             machine.loseDisk(whole);
