@@ -115,7 +115,8 @@ final class SessionLifetimes {
                 .mapToObj(simulation::machine)
                 .filter(Machine::isUp)
                 .toList();
-        if (!simulation.network().isHealthy() || !running.stream().allMatch(machine -> machine.isHealthy() && !machine.isStopping())) {
+        if (!simulation.network().isHealthy()
+                || !running.stream().allMatch(machine -> machine.isHealthy() && !machine.isStopping())) {
             return null;
         }
         List<ViewRecord> views = running.stream()
