@@ -247,13 +247,13 @@ final class MembershipOperator {
         };
     }
 
-    /** The newest view that any server knows to be decided, or has installed. */
     /** A new voter that has missed the change has no vote yet. */
     boolean hasVoterWithoutDisk() {
         ViewRecord view = newestView();
         return view != null && view.voters().stream().anyMatch(voter -> !voter.hasDisk());
     }
 
+    /** The newest view that any server knows to be decided, or has installed. */
     private @Nullable ViewRecord newestView() {
         return machines()
                 .flatMap(machine -> Stream.of(
