@@ -11,6 +11,7 @@ import org.lockstep.replica.settings.ReplicaOptions;
 
 /** Server 3 has been away, and its copy of another server's state is late. */
 final class LateStateCopy {
+    /** Less than the time after which a stalled copy is given up. */
     private static final long COPY_NANOS = 8 * SECOND;
 
     private LateStateCopy() {}

@@ -226,7 +226,8 @@ public final class StateTransfers {
             return;
         }
         if (watched.isStalled(giveUpNanos)) {
-            giveUpReceiving("server " + asked.feederId() + " has sent nothing for " + giveUpNanos / 1_000_000_000 + " s");
+            giveUpReceiving("server " + asked.feederId() + " has sent nothing for " + giveUpNanos / 1_000_000_000
+                    + " s; check that server's disk");
             giveUpNanos *= 2; // the senders may just be that slow
         } else {
             loop.schedule(() -> watchForStall(watched, asked), RETRY_MILLIS);
