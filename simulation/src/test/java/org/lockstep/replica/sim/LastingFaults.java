@@ -37,6 +37,7 @@ final class LastingFaults {
     private final Simulation simulation;
     private final World world;
     private final Timeouts timeouts;
+    private boolean isInflicted;
 
     LastingFaults(long number, PrintStream trace) {
         random = new SplittableRandom(number * 0x9E3779B97F4A7C15L + 11);
@@ -154,7 +155,7 @@ final class LastingFaults {
     /** The time to notice a fault, and then the fsyncs and round trips of the slowest server that is needed. */
     private long gapNanos(long neededFsyncNanos) {
         long noticeNanos = FAILURE_TIMEOUTS_PER_GAP * timeouts.failureNanos() + SECOND;
-        if (fault == Fault.HUNG_DISK) {
+        if (fault == Fault.HUNG_DISK && isInflicted) {
             // A measured lag timeout is at least the five fsyncs of a view change.
             long lagNanos = timeouts.lag().timeoutNanos() == LagOptions.MEASURED
                     ? Math.min(timeouts.failureNanos(), 5 * neededFsyncNanos)
@@ -166,6 +167,7 @@ final class LastingFaults {
 
     private void inflict(Machine machine) {
         world.trace(machine.serverId(), "fault " + fault, 0);
+        isInflicted = true;
         switch (fault) {
             case KILL -> machine.kill(false);
             case POWER_LOSS -> machine.kill(true);
