@@ -100,8 +100,7 @@ final class SmallDisk implements AutoCloseable {
                 // Refusals and the measurement both lag behind a merge that has just ended.
                 isFull = isFull
                         && metric(server, "zk_state_merge_backlog_bytes") <= reserveBytes / 6
-                        && metric(server, "zk_disk_free_bytes")
-                                == mount.toFile().getUsableSpace();
+                        && hasMeasured(server, mount);
                 lowServers += metric(server, "zk_disk_low");
             }
             if (lowServers > 0 && lowServers < servers.size()) {
@@ -112,8 +111,22 @@ final class SmallDisk implements AutoCloseable {
         });
         addBallast(mount, (int) (servers.size() * reserveBytes / 4));
         for (ServerProcess server : servers) {
-            Await.until(server, () -> metric(server, "zk_disk_low") == 1);
+            Await.until(server, () -> {
+                if (!hasMeasured(server, mount)) {
+                    return false;
+                }
+                boolean isLow = metric(server, "zk_disk_low") == 1;
+                if (!isLow) {
+                    // It recovered just before the ballast, and it takes less to stay low than to become low again.
+                    addBallast(mount, 1 << 20);
+                }
+                return isLow;
+            });
         }
+    }
+
+    private static boolean hasMeasured(ServerProcess server, Path mount) throws IOException {
+        return metric(server, "zk_disk_free_bytes") == mount.toFile().getUsableSpace();
     }
 
     private static void addBallast(Path mount, int bytes) throws IOException {
