@@ -19,6 +19,8 @@ user_sets() { [[ $USERS_FLAGS =~ $1 ]]; }
 find_tuning() {
     # G1 never moves what takes half of a region. In smaller ones large znodes would leave no room in one piece for a large answer.
     TUNING=(-XX:+IgnoreUnrecognizedVMOptions -XX:G1HeapRegionSize=4m)
+    # It can overwrite the heap (CVE-2026-114938).
+    TUNING+=(-XX:-UseBASE64Intrinsics)
     # Also with one CPU, where the serial collector's pauses would look like failures. Unlike UseG1GC, this yields to a user's choice.
     # JDK 26 deprecates it, and later ones always default to G1.
     if ((JAVA_MAJOR < 26)); then

@@ -66,6 +66,7 @@ tidy_class Unformatted '' name '1+""' >"$TESTS/Unformatted.java"
 tidy_class BadName '' Bad_name '""' >"$TESTS/BadName.java"
 tidy_class ReturnsNull NullMarked name null >"$MAIN/ReturnsNull.java"
 tidy_class Unmarked '' name '""' >"$MAIN/Unmarked.java"
+echo '// Base64.getMimeDecoder()' >>"$MAIN/Old.java"
 printf '#!/usr/bin/env bash\ncd build\n' >no-extension
 mkdir bin
 cat >bin/unportable.sh <<'SCRIPT'
@@ -87,6 +88,7 @@ expect_finding style 'BadName\.java.*\[MethodName]'
 expect_finding nullness 'ReturnsNull\.java.*error: \[NullAway]'
 expect_finding nullness 'Unmarked\.java.*error: \[RequireExplicitNullMarking]'
 expect_finding scripts 'no-extension.*SC2164'
+expect_finding base64 'Old\.java.*getMimeDecoder'
 for line in {2..9}; do
     expect_finding portability "unportable\.sh:$line:"
 done

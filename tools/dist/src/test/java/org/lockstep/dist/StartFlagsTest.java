@@ -46,6 +46,15 @@ class StartFlagsTest {
     }
 
     @Test
+    void theServerAndTheToolsRunWithoutBase64Intrinsics() throws Exception {
+        String flags = "-XX:+PrintCommandLineFlags -version";
+        String lockstep = SCRIPT.resolveSibling("lockstep").toString();
+        for (String said : List.of(start(flags), run(flags, lockstep, "cli"), run(flags, lockstep, "backup"))) {
+            assertTrue(said.contains("-XX:-UseBASE64Intrinsics"), said);
+        }
+    }
+
+    @Test
     void theUsersCollectorHeapAndArchiveDoNotCollideWithOurs() throws Exception {
         String said = start("-XX:+UseParallelGC -Xmx16m -XX:ArchiveClassesAtExit=" + directory.resolve("own.jsa")
                 + " -Xlog:gc -version");

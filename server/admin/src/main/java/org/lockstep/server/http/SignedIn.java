@@ -2,12 +2,12 @@ package org.lockstep.server.http;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.acl.DigestAuth;
 import org.lockstep.state.acl.Identities;
+import org.lockstep.wire.Base64Text;
 import org.lockstep.wire.Id;
 
 /** Who asks, as ACLs know clients: by address, and by a user and password if the {@code Authorization} header gives them. */
@@ -56,18 +56,12 @@ record SignedIn(Identities identities) {
         byte[] proof;
         switch (words[0].toLowerCase(Locale.ROOT)) {
             case DigestAuth.SCHEME -> proof = words[1].getBytes(StandardCharsets.UTF_8);
-            case "basic" -> {
-                try {
-                    proof = Base64.getDecoder().decode(words[1]);
-                } catch (IllegalArgumentException e) {
-                    return null;
-                }
-            }
+            case "basic" -> proof = Base64Text.decode(words[1]);
             default -> {
                 return null;
             }
         }
-        return new String(proof, StandardCharsets.UTF_8).indexOf(':') > 0 ? proof : null;
+        return proof != null && new String(proof, StandardCharsets.UTF_8).indexOf(':') > 0 ? proof : null;
     }
 
     /** What the user and password prove alone. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.state.tables.ContentDigest;
+import org.lockstep.wire.Base64Text;
 
 /**
  * What a server tells the others about its state.
@@ -38,12 +39,11 @@ record DigestReport(boolean live, FileStatus file, Map<Long, Long> digests) {
 
     /** Returns null for a missing or malformed report, and for one with another version of the digest. */
     static @Nullable DigestReport decode(@Nullable String text) {
-        ByteBuffer in;
-        try {
-            in = ByteBuffer.wrap(Base64.getDecoder().decode(text == null ? "" : text));
-        } catch (IllegalArgumentException e) {
+        byte[] bytes = text == null ? null : Base64Text.decode(text);
+        if (bytes == null) {
             return null;
         }
+        ByteBuffer in = ByteBuffer.wrap(bytes);
         if (in.remaining() % SAMPLE_BYTES != HEADER_BYTES || in.get() != ContentDigest.VERSION) {
             return null;
         }

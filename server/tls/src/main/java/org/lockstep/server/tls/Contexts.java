@@ -30,6 +30,10 @@ final class Contexts {
     /** The JDK looks at it whenever it makes a context. */
     private static final String TICKETS_PROPERTY = "jdk.tls.server.enableSessionTicketExtension";
 
+    static {
+        Base64Intrinsic.disable();
+    }
+
     private Contexts() {}
 
     /**

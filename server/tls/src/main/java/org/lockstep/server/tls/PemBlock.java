@@ -4,7 +4,6 @@ import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.wire.Base64Text;
 import org.lockstep.wire.TextFiles;
 
 /**
@@ -53,10 +53,11 @@ record PemBlock(String label, Map<String, String> headers, String base64) {
     }
 
     byte[] bytes() throws IOException {
-        try {
-            return Base64.getMimeDecoder().decode(base64);
-        } catch (IllegalArgumentException e) {
+        // As in MIME, characters outside the alphabet are ignored.
+        byte[] bytes = Base64Text.decode(base64.replaceAll("[^A-Za-z0-9+/=]", ""));
+        if (bytes == null) {
             throw new IOException("its " + label + " block is not valid Base64");
         }
+        return bytes;
     }
 }
