@@ -239,3 +239,18 @@ groups:
           summary: "{{ $labels.instance }} may hold wrong data and cannot repair itself"
           description: "Clients may read different data at different servers. Start any missing voter, and read this server's log."
           runbook: docs/troubleshooting.md#data-is-damaged-or-lost
+      - alert: CertificateExpiresSoon
+        expr: lockstep_tls_certificates_expiring > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A TLS certificate that {{ $labels.instance }} uses expires soon"
+          description: "New connections will fail once it has expired. `lockstep doctor` on that server names the certificate and its file."
+          runbook: docs/troubleshooting.md#a-certificate-expires
+      - alert: CertificateExpired
+        expr: lockstep_tls_certificates_expired > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A TLS certificate that {{ $labels.instance }} uses has expired"
+          description: "Clients and servers that check it cannot reconnect. Renew it before you restart any server; `lockstep doctor` names it."
+          runbook: docs/troubleshooting.md#a-certificate-expires

@@ -592,3 +592,30 @@ tests:
               summary: "a reports a server list that is not in force"
               description: "The old membership still applies, so retire no server. `lockstep status` shows what the edited list needs."
               runbook: docs/troubleshooting.md#a-server-list-is-not-in-force
+  - name: a certificate expires and is then renewed, while another is renewed a little late
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_tls_certificates_expiring{job="zk", instance="a"}', values: 0x9 1x9 0x19}
+      - {series: 'lockstep_tls_certificates_expired{job="zk", instance="a"}', values: 0x19 1x9 0x9}
+      - {series: 'lockstep_tls_certificates_expiring{job="zk", instance="b"}', values: 0x13 1x2 0x22}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: CertificateExpiresSoon, exp_alerts: []}
+      - eval_time: 16m
+        alertname: CertificateExpiresSoon
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "A TLS certificate that a uses expires soon"
+              description: "New connections will fail once it has expired. `lockstep doctor` on that server names the certificate and its file."
+              runbook: docs/troubleshooting.md#a-certificate-expires
+      - {eval_time: 16m, alertname: CertificateExpired, exp_alerts: []}
+      - eval_time: 20m
+        alertname: CertificateExpired
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk, instance: a}
+            exp_annotations:
+              summary: "A TLS certificate that a uses has expired"
+              description: "Clients and servers that check it cannot reconnect. Renew it before you restart any server; `lockstep doctor` names it."
+              runbook: docs/troubleshooting.md#a-certificate-expires
+      - {eval_time: 20m, alertname: CertificateExpiresSoon, exp_alerts: []}
+      - {eval_time: 30m, alertname: CertificateExpired, exp_alerts: []}

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.tls.CertificateExpiry;
 import org.lockstep.server.tls.ClientTls;
 import org.lockstep.wire.door.ClientDoor;
 import org.lockstep.wire.door.DetachedListener;
@@ -110,6 +111,10 @@ final class ClientPorts implements AutoCloseable {
             io.forEach(thread -> thread.submit(() -> { }).awaitUninterruptibly());
         }
         return listeners;
+    }
+
+    List<CertificateExpiry> certificates() {
+        return tls == null ? List.of() : tls.keys().certificates();
     }
 
     /** Reads keys and certificates again; when they are refused, nothing changes. */

@@ -1,6 +1,7 @@
 package org.lockstep.server;
 
 import io.netty.channel.EventLoop;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.tcp.PeerSecurity;
@@ -14,6 +15,7 @@ import org.lockstep.server.provider.KeyProvider;
 import org.lockstep.server.provider.Providers;
 import org.lockstep.server.sasl.PeerSasl;
 import org.lockstep.server.sasl.SaslLogin;
+import org.lockstep.server.tls.CertificateExpiry;
 import org.lockstep.server.tls.PeerTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +84,11 @@ final class Credentials {
             LOG.warn("{}. The peer port accepts only plain text", e.getMessage());
             return null;
         }
+    }
+
+    List<CertificateExpiry> peerCertificates() {
+        PeerTls tls = peerTls;
+        return tls == null ? List.of() : tls.certificates();
     }
 
     /** Loads the keys of the peer port and the client ports again. If any cannot be used, all stay as they are. */

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.node.Node;
@@ -24,6 +25,7 @@ import org.lockstep.server.config.Setting;
 import org.lockstep.server.handover.HandoverSink;
 import org.lockstep.server.handover.Inheritance;
 import org.lockstep.server.handover.Message;
+import org.lockstep.server.tls.CertificateExpiry;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.ErrorCode;
@@ -134,6 +136,11 @@ public final class LockstepServer implements AutoCloseable {
     /** As {@link org.lockstep.server.admin.Facts#onNote}. */
     void setNoteListener(BiConsumer<Integer, byte[]> listener) {
         host.setNoteListener(listener);
+    }
+
+    /** Adds the admin and metrics ports, which outlive this server, to its metrics on certificates. */
+    void setHttpCertificates(Supplier<List<CertificateExpiry>> certificates) {
+        host.setHttpCertificates(certificates);
     }
 
     boolean isDiskLow() {

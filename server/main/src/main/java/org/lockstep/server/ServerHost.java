@@ -2,11 +2,14 @@ package org.lockstep.server;
 
 import com.codahale.metrics.MetricFilter;
 import com.codahale.metrics.MetricRegistry;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.node.host.Closer;
@@ -22,6 +25,7 @@ import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.handover.HandoverSink;
+import org.lockstep.server.tls.CertificateExpiry;
 import org.lockstep.wire.door.InheritedListeners;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +48,7 @@ final class ServerHost implements Host, AutoCloseable {
     private volatile @Nullable ServerPlatform platform;
     private volatile @Nullable ClientPorts ports;
     private volatile BiConsumer<Integer, byte[]> noteListener = (serverId, note) -> {};
+    private volatile Supplier<List<CertificateExpiry>> httpCertificates = List::of;
     private @Nullable HandoverSink handoverSink;
     private boolean closed;
 
@@ -110,6 +115,23 @@ final class ServerHost implements Host, AutoCloseable {
         noteListener.accept(serverId, note);
     }
 
+    void setHttpCertificates(Supplier<List<CertificateExpiry>> certificates) {
+        httpCertificates = certificates;
+    }
+
+    private List<CertificateExpiry> certificatesInUse() {
+        List<CertificateExpiry> all = new ArrayList<>(httpCertificates.get());
+        ServerPlatform opening = platform;
+        if (opening != null) {
+            all.addAll(opening.credentials().peerCertificates());
+        }
+        ClientPorts clientPorts = ports;
+        if (clientPorts != null) {
+            all.addAll(clientPorts.certificates());
+        }
+        return all;
+    }
+
     /** As {@link Facts#ask}. */
     <T> @Nullable T ask(Function<ServerFacts, T> question) {
         ServerPlatform current = platform;
@@ -151,6 +173,7 @@ final class ServerHost implements Host, AutoCloseable {
     @Override
     public Platform open(Closer closer) {
         metrics.removeMatching(MetricFilter.ALL);
+        CertificateMetrics.register(metrics, this::certificatesInUse);
         try {
             ServerPlatform opened = new ServerPlatform(this, closer, platform == null);
             platform = opened;

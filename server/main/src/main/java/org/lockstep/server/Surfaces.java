@@ -2,8 +2,10 @@ package org.lockstep.server;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.lockstep.server.admin.Facts;
@@ -12,6 +14,7 @@ import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.config.Setting;
 import org.lockstep.server.http.AdminServer;
 import org.lockstep.server.jmx.JmxRegistry;
+import org.lockstep.server.tls.ServerTls;
 import org.lockstep.wire.TextFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +26,7 @@ import org.slf4j.LoggerFactory;
 final class Surfaces implements Facts {
     private static final Logger LOG = LoggerFactory.getLogger(Surfaces.class);
 
+    private final List<ServerTls> httpsPorts = new CopyOnWriteArrayList<>();
     private volatile LockstepServer server;
     private volatile BiConsumer<Integer, byte[]> noteListener = (serverId, note) -> { };
 
@@ -61,6 +65,7 @@ final class Surfaces implements Facts {
     /** From here on, this is the server that is asked. The beans wait for it: to load them would delay its start. */
     void show(LockstepServer running) {
         running.setNoteListener((serverId, note) -> noteListener.accept(serverId, note));
+        running.setHttpCertificates(() -> httpsPorts.stream().flatMap(port -> port.certificates().stream()).toList());
         server = running;
         new JmxRegistry(this, this::change).start();
     }
@@ -87,5 +92,10 @@ final class Surfaces implements Facts {
     @Override
     public void onNote(BiConsumer<Integer, byte[]> listener) {
         noteListener = listener;
+    }
+
+    @Override
+    public void watchExpiry(ServerTls port) {
+        httpsPorts.add(port);
     }
 }

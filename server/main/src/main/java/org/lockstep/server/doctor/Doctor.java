@@ -5,7 +5,6 @@ import org.lockstep.rdma.verbs.RdmaDevices;
 import org.lockstep.server.DirectoryHazards;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
-import org.lockstep.server.tls.TlsCheck;
 
 /** What {@code zkServer.sh doctor} runs, with the JVM flags of the server. Changes nothing; the server may run meanwhile. */
 public final class Doctor {
@@ -33,7 +32,7 @@ public final class Doctor {
             PortCheck.run(config, report);
             PeerCheck.run(config, report);
             RdmaCheck.run(config, RdmaDevices.ofThisMachine(), report);
-            TlsCheck.problems(config).forEach(problem -> report.fail("TLS", problem));
+            CertificateCheck.run(config, report);
             MachineCheck.run(report);
         } catch (ConfigException e) {
             e.getMessage().lines().forEach(line -> report.fail("configuration", line));

@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +37,7 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
             new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("lockstep-peer-tls", true));
     private volatile SslContext dialed;
     private volatile SslContext dialing;
+    private volatile List<CertificateExpiry> certificates = List.of();
     private PeerTlsConfig config;
     private TlsMaterial material;
     private FileStamps read;
@@ -86,10 +88,16 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
         dialing = Contexts.ofDialing(loaded, newConfig.checksHosts());
         dialed = newDialed;
         material = loaded;
+        certificates = loaded.certificates();
         loaded.logFindings();
         usageProblem(newConfig, loaded).ifPresent(problem -> LOG.error("TLS cannot work: {}", problem));
         config = newConfig;
         read = before;
+    }
+
+    /** The certificates that new connections depend on. Does not wait for a reload. */
+    public List<CertificateExpiry> certificates() {
+        return certificates;
     }
 
     private synchronized void look() {

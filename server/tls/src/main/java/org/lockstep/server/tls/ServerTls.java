@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -38,6 +39,7 @@ public final class ServerTls {
 
     private final boolean checksDates;
     private volatile ListenerContexts contexts;
+    private volatile List<CertificateExpiry> certificates = List.of();
     private TlsMaterial material;
     private TlsConfig config;
     private FileStamps read;
@@ -60,6 +62,7 @@ public final class ServerTls {
         loaded.requireNoWorseThan(material);
         contexts = new ListenerContexts(loaded, checksDates);
         material = loaded;
+        certificates = loaded.certificates();
         loaded.logFindings();
         config = newConfig;
         read = before;
@@ -110,6 +113,11 @@ public final class ServerTls {
                 connection.fireUserEventTriggered(event);
             }
         });
+    }
+
+    /** The certificates that new connections depend on. Does not wait for a reload. */
+    public List<CertificateExpiry> certificates() {
+        return certificates;
     }
 
     /** What does the work, for the log. */

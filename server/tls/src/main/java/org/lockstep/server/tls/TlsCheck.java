@@ -19,14 +19,7 @@ public final class TlsCheck {
     public static List<String> problems(ServerConfig config) {
         List<String> problems = new ArrayList<>();
         PeerTlsConfig peers = config.peerTls();
-        List<TlsConfig> all = Stream.of(
-                        config.tls(),
-                        peers == null ? null : peers.keys(),
-                        config.admin().tls(),
-                        config.admin().metricsTls())
-                .filter(Objects::nonNull)
-                .toList();
-        for (TlsConfig each : all) {
+        for (TlsConfig each : ports(config)) {
             try {
                 TlsMaterial material = TlsMaterial.load(each);
                 problems.addAll(material.problems());
@@ -38,5 +31,29 @@ public final class TlsCheck {
             }
         }
         return problems.stream().distinct().toList();
+    }
+
+    /** The certificates that the ports would depend on if they read their stores now. */
+    public static List<CertificateExpiry> certificates(ServerConfig config) {
+        List<CertificateExpiry> certificates = new ArrayList<>();
+        for (TlsConfig each : ports(config)) {
+            try {
+                certificates.addAll(TlsMaterial.load(each).certificates());
+            } catch (ConfigException unreadable) {
+                // That is one of the problems.
+            }
+        }
+        return certificates;
+    }
+
+    private static List<TlsConfig> ports(ServerConfig config) {
+        PeerTlsConfig peers = config.peerTls();
+        return Stream.of(
+                        config.tls(),
+                        peers == null ? null : peers.keys(),
+                        config.admin().tls(),
+                        config.admin().metricsTls())
+                .filter(Objects::nonNull)
+                .toList();
     }
 }

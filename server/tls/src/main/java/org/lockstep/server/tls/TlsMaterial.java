@@ -81,6 +81,11 @@ final class TlsMaterial {
         return provider;
     }
 
+    /** The certificates whose expiry would break this port; none with a supplier class. */
+    List<CertificateExpiry> certificates() {
+        return trust == null ? List.of() : WatchedCertificates.of(config, keys, List.of(trust.getAcceptedIssuers()));
+    }
+
     /** The keys. Of several, PKIX picks one that is valid and fits its purpose, as in ZooKeeper. */
     KeyManagerFactory keyManagers() throws GeneralSecurityException, IOException {
         // JKS accepts a chain in any order, and gives out a key without a costly derivation.
