@@ -92,8 +92,18 @@ class ListenerRestartTest {
     }
 
     @Test
-    void theLastReleaseHandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
-        handOverBothWaysAndActivate(Release.latest(), 5);
+    void theLastReleaseHandsItsClientsOverAndTakesThemBack() throws Exception {
+        Release old = Release.latest();
+        takeOverFrom(old, 6);
+        assertEquals(KEPT, server.finish(server.takeOver(old::install)));
+        assertEquals(KEPT, server.finish(server.takeOver()));
+        assertKeptAndNothingRepeats();
+    }
+
+    @Tag("release")
+    @Test
+    void aReleaseOfLevel5HandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
+        handOverBothWaysAndActivate(Release.lastOfLevel5(), 5);
     }
 
     @Tag("release")

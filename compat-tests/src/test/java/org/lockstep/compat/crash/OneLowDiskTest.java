@@ -101,8 +101,8 @@ class OneLowDiskTest {
 
     @Test
     @Tag("release")
-    void itDoesSoBesideTheLastRelease() throws Exception {
-        start(0, Release.latest()::install);
+    void itDoesSoBesideAReleaseOfLevel5() throws Exception {
+        start(0, Release.lastOfLevel5()::install);
         stepOutReplaceAndReturn();
     }
 

@@ -40,7 +40,7 @@ class ClonedHostsTest {
         lab.close();
     }
 
-    /** The disks come from the last release, which does not defend itself. */
+    /** The disks come from the last release. */
     @Test
     void theManualsProcedureGivesAnEnsembleThatNeverContactsTheOriginal() throws Exception {
         Release release = Release.latest();
@@ -76,8 +76,8 @@ class ClonedHostsTest {
 
     @Tag("release")
     @Test
-    void productionRefusesCopiesThatRunTheLastRelease() throws Exception {
-        Release release = Release.latest();
+    void productionRefusesCopiesThatRunAReleaseOfLevel5() throws Exception {
+        Release release = Release.lastOfLevel5();
         lab.production.forEach(host -> host.options().set("featureLevel", "5"));
         lab.startProduction();
         zkCli(original, "create", "/old").assertOk("Created /old");

@@ -163,7 +163,14 @@ class EnsembleUpgradeTest {
 
     @Test
     void aRollingUpgradeFromTheLastReleaseAndTheWayBackLoseNothing() throws Exception {
-        upgradeGoBackAndActivate(Release.latest(), 5);
+        upgradeAndGoBack(Release.latest(), LEVEL_MAX);
+        assertNothingLost();
+    }
+
+    @Tag("release")
+    @Test
+    void aRollingUpgradeAtLevel5AndTheWayBackLoseNothing() throws Exception {
+        upgradeGoBackAndActivate(Release.lastOfLevel5(), 5);
     }
 
     @Tag("release")
@@ -172,7 +179,7 @@ class EnsembleUpgradeTest {
         upgradeGoBackAndActivate(Release.lastOfLevel4(), 4);
     }
 
-    private void upgradeGoBackAndActivate(Release release, int oldLevel) throws Exception {
+    private void upgradeAndGoBack(Release release, int oldLevel) throws Exception {
         start(release);
         awaitFeatureLevel(oldLevel);
         startClients();
@@ -184,7 +191,10 @@ class EnsembleUpgradeTest {
         for (ServerProcess server : ensemble.servers()) {
             assertEquals(oldLevel, FeatureLevelMark.read(server.dataDir()), "activated too early");
         }
+    }
 
+    private void upgradeGoBackAndActivate(Release release, int oldLevel) throws Exception {
+        upgradeAndGoBack(release, oldLevel);
         options.get(0).set("featureLevel", Integer.toString(LEVEL_MAX));
         replace(0, Stop.CLEAN, Build.NEW);
         awaitFeatureLevel(LEVEL_MAX);

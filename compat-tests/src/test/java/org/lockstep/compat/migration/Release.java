@@ -69,6 +69,11 @@ public record Release(String commit, Path home) {
         return all().get(4);
     }
 
+    /** The last release that lacks feature level 6. */
+    public static Release lastOfLevel5() throws IOException, InterruptedException {
+        return all().get(5);
+    }
+
     public static Release latest() throws IOException, InterruptedException {
         return build("../.ci/build-releases", "--last").get(0);
     }
