@@ -16,6 +16,7 @@
     without naming it, which would collide with a collector in MAVEN_OPTS.
   -->
   <modules>
+    <module>.ci/test-costs</module>
     <module>metrics</module>
     <module>wire-compat</module>
     <module>server/auth-provider</module>

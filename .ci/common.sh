@@ -3,25 +3,46 @@
 
 readonly RELEASES_PAGE=docs/upgrading.md
 
-# Begins a step, and prints the times of the previous one. CPU time counts once a process has been waited for.
+# Begins a step, and prints the times of the previous one. A step's own CPU time counts the processes that it has waited for.
+# That of the machine adds daemons and containers, but also the stages that run beside it.
 step() {
     end_step
-    step_name=$* step_began=$SECONDS step_began_cpu=$(children_cpu $$) step_began_idle=$(idle_seconds)
+    step_name=$* step_began=$SECONDS step_began_cpu=$(children_cpu $$) step_began_machine=$(machine_cpu)
     printf '\n== %s (%s s)\n' "$*" "$SECONDS"
 }
 
 # .ci/run prints the file CI_TIMES at its end.
 end_step() {
     [[ -z ${step_name:-} ]] ||
-        printf -- '-- %4d s, %4d s of CPU, %4d s of idle processors: %s\n' $((SECONDS - step_began)) \
-            $(($(children_cpu $$) - step_began_cpu)) $(($(idle_seconds) - step_began_idle)) "$step_name" | tee -a "${CI_TIMES:-/dev/null}"
+        printf -- '-- %4d s, %4d s of CPU, %4d s of CPU on the whole machine: %s\n' $((SECONDS - step_began)) \
+            $(($(children_cpu $$) - step_began_cpu)) $(($(machine_cpu) - step_began_machine)) "$step_name" | tee -a "${CI_TIMES:-/dev/null}"
     step_name=''
 }
 
 # Prints the CPU seconds of the children of process $1. The fields count from the end of its name, which may contain spaces.
 children_cpu() { sed 's/.*) //' "/proc/$1/stat" | awk -v tick="$(getconf CLK_TCK)" '{ print int(($14 + $15) / tick) }'; }
 
-idle_seconds() { awk -v tick="$(getconf CLK_TCK)" '$1 == "cpu" { print int(($5 + $6) / tick) }' /proc/stat; }
+machine_cpu() { awk -v tick="$(getconf CLK_TCK)" '$1 == "cpu" { print int(($2 + $3 + $4 + $7 + $8) / tick) }' /proc/stat; }
+
+# Prints the costliest test classes in the file CI_COSTS, which run_tests fills.
+print_costs() {
+    [[ -s $CI_COSTS ]] || return 0
+    printf '\n== the costliest test classes, with their child processes (all are in %s)\n' "${CI_COSTS#"$PWD"/}"
+    sort -rn "$CI_COSTS" | awk 'NR <= 20 { printf "-- %4.0f s, %4.0f s of CPU: %s (%s)\n", $2, $1, $3, $4 }'
+}
+
+# with_costs LABEL COMMAND...: runs a Maven command with the listener of .ci/test-costs, and adds its results to CI_COSTS.
+with_costs() {
+    local directory code=0
+    [[ -n ${PRECOMPILED:-} ]] || mvn -B -q -f .ci/test-costs/pom.xml compile || return
+    # The tests may run as another user.
+    directory=$(mktemp -d) && cp -r .ci/test-costs/target/classes "$directory" && : >"$directory/costs" &&
+        chmod -R a+rX "$directory" && chmod a+w "$directory/costs" || return
+    TEST_COSTS=$directory/costs MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.test.additionalClasspath=$directory/classes" "${@:2}" || code=$?
+    sed "s/\$/ $1/" "$directory/costs" >>"${CI_COSTS:-/dev/null}"
+    rm -rf "$directory"
+    return "$code"
+}
 
 # Copies its input to standard error, and to the file CI_FAILURES, which finish repeats.
 report() { tee -a "${CI_FAILURES:-/dev/null}" >&2; }
@@ -151,7 +172,7 @@ run_tests() {
     local label=$1 log=target/ci-$1.log began=$SECONDS code tests failed skipped
     shift
     mkdir -p target
-    "$@" >"$log" 2>&1
+    with_costs "$label" "$@" >"$log" 2>&1
     code=$?
     grep -E 'Tests run:.*Failures|^\[INFO\] (BUILD|Total time)|SUCCESS \[|FAILURE \[|SKIPPED$' "$log" | sed 's/^\[[A-Z]*\] //'
     read -r tests failed skipped < <(awk '/Tests run:.*Skipped: [0-9]+$/ { tests += $4; failed += $6 + $8; skipped += $10 }

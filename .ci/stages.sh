@@ -2,16 +2,53 @@
 # shellcheck shell=bash disable=SC2034
 
 ci_stages=() release_stages=()
-declare -A summary=() needs=() tags=()
+declare -A summary=() needs=() tags=() inputs=()
 
 # stage ci|release NAME SUMMARY NEED...
 # A need is root, cgroup-v1, something that .ci/install.sh installs, or a Debian package. Every stage needs JDK 17 and Maven.
 # A stage runs the function run_NAME, or the tests that tags[NAME] selects. Stages with tags share one run of Maven.
+# .ci/run leaves a stage out if it has inputs[NAME], and neither those paths, nor pom.xml, nor a test with the tag
+# that is named first in tags[NAME] has changed since the last release.
 stage() {
     local -n list=$1_stages
     list+=("$2")
     summary[$2]=$3
     needs[$2]=${*:4}
+}
+
+# Prints the paths among the inputs of stage $1 that differ from commit $2, whether committed or not.
+changed_inputs() {
+    local tag=${tags[$1]:-}
+    local -a paths tests=()
+    read -ra paths <<<"pom.xml ${inputs[$1]}"
+    # A stage would never run again for an input that has been moved.
+    git ls-files --error-unmatch -- "${paths[@]}" >/dev/null || fail "an input of the stage $1 is gone. Correct .ci/stages.sh"
+    [[ -z $tag ]] || mapfile -t tests < <(git grep --untracked -lF "@Tag(\"${tag%% *}\")" -- '*.java')
+    git diff --name-only "$2" -- "${paths[@]}" "${tests[@]}" &&
+        git ls-files --others --exclude-standard -- "${paths[@]}" "${tests[@]}"
+}
+
+# Sets planned_stages to the stages of CI that can tell something new, and prints why each with inputs runs or is left out.
+plan_stages() {
+    local name changed release
+    release=$(last_release)
+    planned_stages=("${ci_stages[@]}")
+    if ! git cat-file -e "$release^{commit}" 2>/dev/null; then
+        echo "All stages run, because this clone lacks the last release, $release."
+        return
+    fi
+    planned_stages=()
+    for name in "${ci_stages[@]}"; do
+        if [[ -v inputs[$name] ]]; then
+            changed=$(changed_inputs "$name" "$release") || exit 1
+            if [[ -z $changed ]]; then
+                echo "$name is left out. Unchanged since release $release: pom.xml ${inputs[$name]}"
+                continue
+            fi
+            echo "$name runs. Changed since release $release: ${changed%%$'\n'*} (files in all: $(wc -l <<<"$changed"))"
+        fi
+        planned_stages+=("$name")
+    done
 }
 
 readonly SIMULATOR_TESTS='**/sim/*Test.java' MIGRATION_TESTS='**/compat/migration/*Test.java'
@@ -21,6 +58,9 @@ readonly CLIENTS=(prometheus chromium krb5-kdc krb5-admin-server python3-kazoo z
 readonly ROOT=(root "${SLOW[@]}" iptables e2fsprogs btrfs-progs)
 readonly PLATFORM=(root cgroup-v1 "${SLOW[@]}" iptables systemd-container podman runc debian-tree)
 readonly KUBERNETES=("${PLATFORM[@]}" containerd kubernetes)
+
+readonly SOURCES=src/main/java/org/lockstep
+readonly SCRIPT_INPUTS="bin conf tools/cli/src/main server/main/$SOURCES/server/TrainingRun.java"
 
 stage ci quick 'mvn -B verify: the tests that are not tagged slow'
 run_quick() { run_tests quick maven verify; }
@@ -38,21 +78,36 @@ run_simulators() { simulate simulators '!planted'; }
 # Each planted bug loads a new copy of the classes, and drops it before the optimizing compiler pays off.
 stage ci planted-bugs 'the simulators must find bugs that are planted in the product' jdk25
 run_planted-bugs() { simulate planted-bugs planted '-Dtest.compiler=-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m'; }
+inputs[planted-bugs]='ensemble simulation'
 
 stage ci integration 'real servers and clients, power loss, and the upgrade from the last release' "${SLOW[@]}" "${CLIENTS[@]}"
-tags[integration]='!root & !platform'
+tags[integration]='!root & !platform & !scripts & !bench'
+
+stage ci scripts 'the scripts in bin' "${SLOW[@]}" "${CLIENTS[@]}"
+tags[scripts]='scripts & !root & !platform'
+inputs[scripts]="$SCRIPT_INPUTS compat-tests/src/test/java/org/lockstep/compat/admin/ScriptRunner.java"
+
+stage ci bench 'the load generators and models of zkBench' "${SLOW[@]}"
+tags[bench]='bench & !root'
+inputs[bench]='tools/bench compat-tests/harness bin/zkBench.sh'
 
 stage ci root 'tests that mount disks or make namespaces' "${ROOT[@]}"
-tags[root]='root & !platform'
+tags[root]='root & !platform & !install'
 
 stage ci rdma 'the RDMA transport in an emulated machine' rdma-guest
 run_rdma() { in_guest ci; }
+inputs[rdma]="rdma ensemble/$SOURCES/ensemble/tcp"
 
-stage ci platform 'the Debian package under systemd, and the image under Podman' "${PLATFORM[@]}"
-tags[platform]=platform
+stage ci platform 'the Debian package under systemd' "${PLATFORM[@]}"
+tags[platform]='platform & !install'
+
+stage ci platform-install 'the image under Podman, and the commands of the README and the guide' "${PLATFORM[@]}"
+tags[platform-install]=install
+inputs[platform-install]="$SCRIPT_INPUTS tools/dist README.md docs/getting-started.md"
 
 stage ci platform-kubernetes 'a rolling update of the Helm chart' "${KUBERNETES[@]}"
 run_platform-kubernetes() { on_kubernetes rolling; }
+inputs[platform-kubernetes]="bin tools/dist .ci/kubernetes server/admin/$SOURCES/server/http/HealthPages.java server/main/$SOURCES/server/restart"
 
 stage release release-build 'builds the release twice, and checks its files' "${BRIDGE[@]}" git gpg gpg-agent faketime jq helm
 run_release-build() { logged release-build tools/dist/src/test/scripts/check-release.sh; }

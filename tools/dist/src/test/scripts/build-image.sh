@@ -29,7 +29,7 @@ EOF
     mkdir "$work/jre"
     # The Debian system already has Java 17.
     if ((java_version != 17)); then
-        jdk=$(jdk_home "$java_version") || fail "the image needs JDK $java_version. Run: .ci/stage --install platform"
+        jdk=$(jdk_home "$java_version") || fail "the image needs JDK $java_version. Run: .ci/stage --install platform-install"
         tar -c --dereference --ignore-failed-read --exclude={src.zip,ct.sym,'classes_*.jsa'} -C "$jdk" bin/java conf lib release |
             tar -x -C "$work/jre"
         cat >>"$work/Dockerfile" <<'EOF'

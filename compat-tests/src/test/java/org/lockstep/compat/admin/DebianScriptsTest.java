@@ -21,6 +21,7 @@ import org.lockstep.wire.door.FreePorts;
  * streams, the exit codes, the files and the remaining processes must be the same.
  */
 @Tag("slow")
+@Tag("scripts")
 class DebianScriptsTest {
     private static final Path DEBIAN =
             ScriptRunner.BIN.resolveSibling("target/tools/debian-zookeeper/usr/share/zookeeper/bin");

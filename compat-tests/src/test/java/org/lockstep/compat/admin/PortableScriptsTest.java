@@ -17,6 +17,7 @@ import org.lockstep.wire.door.FreePorts;
  * PATH of this test.
  */
 @Tag("slow")
+@Tag("scripts")
 class PortableScriptsTest {
     /** The scripts are reached through relative links, from a directory whose name has a space. */
     private static final String SET_UP = """

@@ -32,6 +32,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** {@code zkServer.sh restart --when-safe --keep-clients} on real servers. */
 @Tag("slow")
+@Tag("scripts")
 class RestartScriptTest {
     private static final int TIMEOUT_MILLIS = (int) PATIENCE.toMillis();
     private static final int CLIENTS = 12;

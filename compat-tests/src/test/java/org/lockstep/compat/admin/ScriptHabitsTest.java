@@ -25,6 +25,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** The scripts, used as playbooks, unit files and containers use ZooKeeper's. */
 @Tag("slow")
+@Tag("scripts")
 class ScriptHabitsTest {
     private static final String NOT_RUNNING = "Error contacting service. It is probably not running.\n";
 

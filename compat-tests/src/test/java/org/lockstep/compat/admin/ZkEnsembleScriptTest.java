@@ -29,6 +29,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** bin/zkEnsemble.sh: what it writes, what it says, its exit codes. */
 @Tag("slow")
+@Tag("scripts")
 class ZkEnsembleScriptTest {
     @TempDir
     Path directory;

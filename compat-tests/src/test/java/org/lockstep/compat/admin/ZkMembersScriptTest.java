@@ -17,6 +17,7 @@ import org.lockstep.compat.servers.EnsembleProcesses;
 
 /** bin/zkMembers.sh: takes a server out of an ensemble that runs, and adds it again. */
 @Tag("slow")
+@Tag("scripts")
 class ZkMembersScriptTest {
     private static final int REFUSED = 17;
     private static final int USAGE = 2;

@@ -20,6 +20,7 @@ import org.lockstep.compat.admin.ScriptRunner.Running;
 
 /** bin/lockstep and its aliases as processes. The terminal test needs script(1) from util-linux. */
 @Tag("slow")
+@Tag("scripts")
 class LockstepScriptTest {
     @RegisterExtension
     static final ServerExtension SERVER = ServerExtension.embedded();

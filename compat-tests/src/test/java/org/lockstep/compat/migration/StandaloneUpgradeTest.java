@@ -54,7 +54,11 @@ class StandaloneUpgradeTest {
                 .flatMap(release -> Stream.of(Arguments.of(release, "durable"), Arguments.of(release, "no-sync")));
         return Stream.concat(
                 everyRelease,
-                Stream.of(Release.lastOfLevel2(), Release.lastOfLevel3(), Release.lastOfLevel4(), Release.lastOfLevel5())
+                Stream.of(
+                                Release.lastOfLevel2(),
+                                Release.lastOfLevel3(),
+                                Release.lastOfLevel4(),
+                                Release.lastOfLevel5())
                         .map(release -> Arguments.of(release, "write-barrier")));
     }
 

@@ -15,6 +15,7 @@ import org.lockstep.bench.sizes.SizeLoad;
 
 /** Runs the benchmarks briefly. A load that failed or measured nothing shows as an error or a zero. */
 @Tag("slow")
+@Tag("bench")
 class ComparisonTest {
     @TempDir
     Path directory;

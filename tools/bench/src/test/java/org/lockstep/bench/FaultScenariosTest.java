@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Mostly waits, so it has a class of its own, which runs beside {@link ComparisonTest}. */
 @Tag("slow")
+@Tag("bench")
 class FaultScenariosTest {
     /** Apache ZooKeeper's leader is the sick one. Only lower bounds are checked, which hold on any machine. */
     @Tag("release")

@@ -40,6 +40,7 @@ import org.lockstep.compat.servers.ServerProcess;
 
 /** The generator against Apache ZooKeeper, an oracle that owes it nothing: what it counts must be what the server did. */
 @Tag("slow")
+@Tag("bench")
 class GeneratorTest {
     private static final int TIMEOUT_MILLIS = (int) PATIENCE.toMillis();
 

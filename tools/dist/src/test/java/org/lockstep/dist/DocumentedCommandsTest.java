@@ -35,6 +35,7 @@ class DocumentedCommandsTest {
 
     @Test
     @Tag("root")
+    @Tag("install")
     void theReadmeWorksInAFreshClone() throws Exception {
         Path clone = directory.resolve("clone");
         Commands.succeed(List.of("git", "clone", "-q", "--depth=1", "file://" + Build.ROOT, clone.toString()));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A newcomer's first steps with the tarball, on the hosts of three-hosts.sh. */
 @Tag("slow")
+@Tag("install")
 @Tag("root")
 class GettingStartedTest {
     /** Bold words name the hosts for the blocks that follow. A text block after commands is their output. */

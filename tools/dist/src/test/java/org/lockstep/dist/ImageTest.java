@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The image under Podman, and its scripts; needs root. */
 @Tag("slow")
+@Tag("install")
 class ImageTest {
     @Test
     @Tag("platform")

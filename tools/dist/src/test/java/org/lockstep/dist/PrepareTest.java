@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The class archives and the AOT cache that {@code zkServer.sh prepare} writes into an installation. */
 @Tag("slow")
+@Tag("scripts")
 class PrepareTest {
     @TempDir
     private Path home;

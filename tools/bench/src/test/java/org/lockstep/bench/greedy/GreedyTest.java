@@ -14,6 +14,7 @@ import org.lockstep.server.LockstepServer;
 
 /** What a greedy client counts must be what the server did. */
 @Tag("slow")
+@Tag("bench")
 class GreedyTest {
     @Test
     void answersAreCountedAndEventsAreNot(@TempDir Path directory) throws Exception {

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Needs a C compiler. It checks only a lower bound, which holds on any machine. */
 @Tag("slow")
+@Tag("bench")
 class SlowFsyncTest {
     private static final int CALLS = 100;
 
