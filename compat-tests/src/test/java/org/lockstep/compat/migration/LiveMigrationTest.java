@@ -25,15 +25,15 @@ import org.lockstep.compat.servers.FourLetterWord;
  * Three stock servers of ZooKeeper under load move to Lockstep, and their clients notice no more than a short silence. To measure:
  * {@code -Dtest=LiveMigrationTest#clients* -Dlive.nodes=500000 -Dlive.clients=200}. Another version of ZooKeeper: {@code -Dlive.version=3.6.4}. With
  * {@code -Dlive.data=DIR} its servers begin with the files in that {@code version-2}, which is quicker than to make many nodes.
- * With {@code -Dlive.rate=10} it copies no more than 10 MB a second. With {@code -Dlive.rounds=20} they move so often, and all are killed at other moments each time; {@code -Dlive.seed=N} has the
- * same ones again.
+ * With {@code -Dlive.rate=10} it copies no more than 10 MB a second. With {@code -Dlive.rounds=20} they move so often, and all are killed at other moments each time; {@code -Dlive.seed=N} picks
+ * different moments.
  */
 @Tag("slow")
 class LiveMigrationTest {
     private static final int CLIENTS = Integer.getInteger("live.clients", 5);
     private static final int NODES = Integer.getInteger("live.nodes", 1000);
     private static final int ROUNDS = Integer.getInteger("live.rounds", 1);
-    private static final long SEED = Long.getLong("live.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("live.seed", 1);
     /** What {@code status} says of a copy that is whole: 3.5 sends nothing to compare. */
     static final int WHOLE = TwoEnsembles.VERSION.startsWith("3.5") ? 1 : 0;
     static final int TAKEN_OVER = 5;

@@ -15,7 +15,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.lockstep.ensemble.core.BulkReceiver;
@@ -84,7 +83,7 @@ class BulkStreamTest {
 
         void awaitEvent(String event) {
             TestNode.await(event + " among " + events, () -> events.stream().anyMatch(e -> e.contains(event)));
-            TestNode.sleep(50);
+            one.run(() -> { }); // the closed channel has queued its last event by now
             assertEquals(1, events.size(), "events of the sender: " + events);
         }
     }
@@ -122,6 +121,15 @@ class BulkStreamTest {
         private void take() {
             waiting--;
             stream.taken();
+        }
+
+        void takeFromNowOn() {
+            two.run(() -> {
+                takes = true;
+                while (waiting > 0) {
+                    take();
+                }
+            });
         }
 
         @Override
@@ -215,36 +223,27 @@ class BulkStreamTest {
         assertEquals(0, sink.chunks.size());
     }
 
-    @Tag("slow")
+    /** Sends a message each way. Both event loops have then read what was written to them before. */
+    private void exchangeMessages() {
+        one.send(2, new Message.JoinRequest(1));
+        TestNode.await("a message at server 2", () -> !two.arrived.isEmpty());
+        two.send(1, new Message.JoinRequest(2));
+        TestNode.await("a message at server 1", () -> !one.arrived.isEmpty());
+    }
+
     @Test
     void messagesDoNotWaitForBulkData() {
-        List<byte[]> chunks = chunks(1500, BulkSender.CHUNK_BYTES_MAX);
-        two.onArrival = arrived -> {
-            two.transport.send(1, arrived.message());
-            two.transport.flush();
-        };
-        long worst;
-        int echoes;
-        int attempts = 0;
-        do { // A busy machine holds up some streams' echoes; messages that wait for bulk data would do so in each.
-            Sink sink = new Sink(0);
-            Source source = new Source(chunks).begin();
-            one.arrived.clear();
-            worst = 0;
-            echoes = 0;
-            while (source.events.isEmpty() && echoes < 2000) {
-                long begin = System.nanoTime();
-                one.send(2, new Message.JoinRequest(++echoes));
-                int expected = echoes;
-                TestNode.await("an echo", () -> one.arrived.size() == expected);
-                worst = Math.max(worst, System.nanoTime() - begin);
-            }
-            source.awaitEvent("finished");
-            sink.awaitEvent("end");
-        } while ((echoes <= 5 || worst >= TimeUnit.SECONDS.toNanos(1)) && ++attempts < 10);
+        Sink sink = new Sink(0);
+        sink.takes = false;
+        Source source = new Source(chunks(3 * BulkStream.WINDOW_CHUNKS, BulkSender.CHUNK_BYTES_MAX)).begin();
+        TestNode.await("the window to fill", () -> sink.chunks.size() == BulkStream.WINDOW_CHUNKS);
+        exchangeMessages();
 
-        assertTrue(echoes > 5, echoes + " echoes during the stream");
-        assertTrue(worst < TimeUnit.SECONDS.toNanos(1), "an echo took " + worst / 1_000_000 + " ms");
+        // Chunks that could queue in front of a message would not arrive either now.
+        two.read(1, false);
+        sink.takeFromNowOn();
+        source.awaitEvent("finished");
+        sink.awaitEvent("end");
     }
 
     @Test
@@ -252,19 +251,14 @@ class BulkStreamTest {
         Sink sink = new Sink(0);
         sink.takes = false;
         Source source = new Source(chunks(100, 1000)).begin();
-        TestNode.await("the window to fill", () -> sink.chunks.size() == BulkStream.WINDOW_CHUNKS);
-        TestNode.sleep(100);
+        TestNode.await("the window to fill", () -> sink.chunks.size() >= BulkStream.WINDOW_CHUNKS);
+        exchangeMessages();
         assertEquals(BulkStream.WINDOW_CHUNKS, sink.chunks.size());
         one.run(() -> {
             assertEquals(0, source.sender.room());
             assertThrows(IllegalStateException.class, () -> source.sender.send(new byte[1]));
         });
-        sink.takes = true;
-        two.run(() -> {
-            for (int i = 0; i < BulkStream.WINDOW_CHUNKS; i++) {
-                sink.take();
-            }
-        });
+        sink.takeFromNowOn();
 
         source.awaitEvent("finished");
         assertEquals(100, sink.chunks.size());

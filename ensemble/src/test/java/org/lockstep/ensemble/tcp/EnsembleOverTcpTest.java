@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,8 +36,8 @@ import org.lockstep.fsync.FsyncPolicy;
 @Timeout(600)
 class EnsembleOverTcpTest {
     private static final int QUEUE_BYTES = 2 << 20;
-    /** Nobody is found out by its silence as soon as this. */
-    private static final long AT_ONCE_MILLIS = 900;
+    /** Less than the failure timeout minus an idle heartbeat, so no member is suspected for its silence this soon. */
+    private static final long AT_ONCE_MILLIS = 700;
 
     private final List<EventLoopGroup> groups = new ArrayList<>();
     private final List<TcpMember> members = new ArrayList<>();
@@ -157,7 +158,7 @@ class EnsembleOverTcpTest {
         awaitDelivered(3 * 20 * rounds);
 
         assertOneOrder(20 * rounds);
-        assertTrue(hasView(0, 3), "all are members still");
+        TestNode.await("a view of three", () -> hasView(0, 3));
     }
 
     @Test
@@ -198,35 +199,38 @@ class EnsembleOverTcpTest {
             submit(index, 0, 100);
         }
         awaitDelivered(300);
+        TestNode.await("the lifelines that reveal an exit", () -> hasLifelineToFirst(1) && hasLifelineToFirst(2));
 
-        long gapMillis = killFirst(() -> submit(1, 100, 200));
+        // The test moves the survivors' clocks, so the speed of the machine does not matter.
+        onSurvivors(TcpMember::stopClock);
+        members.get(0).kill();
+        submit(1, 100, 200);
+        TestNode.await("the exit to be noticed", () -> members.get(1).sawExit && members.get(2).sawExit);
+        for (long millis = 0; millis < AT_ONCE_MILLIS; millis += TcpMember.TICK_MILLIS) {
+            onSurvivors(TcpMember::stepClock);
+        }
+        TestNode.await("a view of two before the failure timeout", () -> hasView(1, 2) && hasView(2, 2));
+        onSurvivors(TcpMember::resumeClock);
         TestNode.await("the writes of the others", () -> deliveredCount(1) == 400 && deliveredCount(2) == 400);
 
-        startFirst();
+        members.get(0).start();
+        TestNode.await("a view of three", () -> hasView(0, 3) && hasView(1, 3) && hasView(2, 3));
         submit(0, 100, 200);
         submit(2, 100, 200);
         awaitDelivered(600);
         assertOneOrder(200);
+    }
 
-        // A busy machine takes as long now and then, silence every time.
-        for (int attempt = 1; gapMillis >= AT_ONCE_MILLIS && attempt < 10; attempt++) {
-            gapMillis = killFirst(() -> { });
-            startFirst();
+    private boolean hasLifelineToFirst(int index) {
+        return on(index, () -> !members.get(index).transport().peer(1).lifelines().isEmpty());
+    }
+
+    private void onSurvivors(Consumer<TcpMember> action) {
+        for (int index : new int[] {1, 2}) {
+            on(index, () -> {
+                action.accept(members.get(index));
+                return null;
+            });
         }
-        assertTrue(gapMillis < AT_ONCE_MILLIS, "the dead process was found out by its silence only, after " + gapMillis + " ms");
-    }
-
-    /** Returns after how many milliseconds the others have a view without it. */
-    private long killFirst(Runnable meanwhile) {
-        long killedAt = System.nanoTime();
-        members.get(0).kill();
-        meanwhile.run();
-        TestNode.await("a view of two", () -> hasView(1, 2) && hasView(2, 2));
-        return (System.nanoTime() - killedAt) / 1_000_000;
-    }
-
-    private void startFirst() throws IOException {
-        members.get(0).start();
-        TestNode.await("a view of three", () -> hasView(0, 3) && hasView(1, 3) && hasView(2, 3));
     }
 }

@@ -37,7 +37,7 @@ import org.lockstep.ensemble.core.member.EnsembleMember;
 
 /** A server: the real core over a real transport, with a log in memory. Everything on one event loop. */
 public final class TcpMember implements TransportListener {
-    private static final long TICK_MILLIS = 10;
+    static final long TICK_MILLIS = 10;
 
     /** Makes the transport of a process; {@code before} is that of this process's incarnation before, or null. */
     public interface Connector {
@@ -63,7 +63,12 @@ public final class TcpMember implements TransportListener {
     private boolean unflushed;
     private final Set<Message.TransferRequest> transfersUnderWay = new HashSet<>();
     private final AppliedOrder applied = new AppliedOrder();
+    private boolean clockStopped;
+    /** The time while the clock is stopped; otherwise its offset from {@link System#nanoTime}. */
+    private long clockNanos;
     volatile Throwable failure;
+    /** Whether the transport has reported that another process exited. */
+    volatile boolean sawExit;
 
     public TcpMember(EventLoop loop, TcpOptions tcp, EnsembleOptions options, long seed) {
         this(loop, tcp.self().serverId(), new OverTcp(loop, tcp, new Random(seed)), options);
@@ -102,7 +107,29 @@ public final class TcpMember implements TransportListener {
         waitForRecord.clear();
         transfersUnderWay.clear();
         storedUpTo = 0;
-        ticker = loop.scheduleAtFixedRate(() -> input(() -> core.tick(System.nanoTime())), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        ticker = loop.scheduleAtFixedRate(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void tick() {
+        input(() -> core.tick(clockStopped ? clockNanos : System.nanoTime() + clockNanos));
+    }
+
+    /** From now on the core's time passes only in {@link #stepClock}. On the loop. */
+    void stopClock() {
+        clockStopped = true;
+        clockNanos += System.nanoTime();
+    }
+
+    /** Lets one tick pass. On the loop. */
+    void stepClock() {
+        clockNanos += TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
+        tick();
+    }
+
+    /** On the loop. */
+    void resumeClock() {
+        clockStopped = false;
+        clockNanos -= System.nanoTime();
     }
 
     /** The process dies; what it had queued is gone, its disk stays. */
@@ -341,6 +368,7 @@ public final class TcpMember implements TransportListener {
     @Override
     public void onProcessGone(MemberId member) {
         input(() -> core.handle(new Input.ProcessGone(member)));
+        sawExit = true;
     }
 
     @Override

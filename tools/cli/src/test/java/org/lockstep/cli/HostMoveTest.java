@@ -66,7 +66,9 @@ class HostMoveTest {
             IntStream.generate(FreePorts::next).limit(7).toArray();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final List<String> log = new CopyOnWriteArrayList<>();
-    private final Logger logger = (Logger) LoggerFactory.getLogger("org.lockstep.node");
+    private final List<Logger> loggers = Stream.of("org.lockstep.node", "org.lockstep.replica.Incarnation")
+            .map(name -> (Logger) LoggerFactory.getLogger(name))
+            .toList();
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
@@ -77,7 +79,7 @@ class HostMoveTest {
     @BeforeEach
     void startTheOldServers() throws Exception {
         appender.start();
-        logger.addAppender(appender);
+        loggers.forEach(logger -> logger.addAppender(appender));
         start(OLD, OLD);
         awaitInForce(OLD);
         call(
@@ -90,7 +92,7 @@ class HostMoveTest {
     @AfterEach
     void stopServers() {
         stop(ALL);
-        logger.detachAppender(appender);
+        loggers.forEach(logger -> logger.detachAppender(appender));
         assertEquals(List.of(), failures);
     }
 
@@ -223,7 +225,8 @@ class HostMoveTest {
             awaitText(sentences, () -> DoctorOutput.of(zooCfg(id)));
         }
         log.clear();
-        Thread.sleep(4500); // the warning takes ten failure timeouts
+        // The warning would come after ten failure timeouts. Each server reports its wait after twenty, which is 8 s.
+        await("(without a view for ([89]|\\d\\d+) s.*){2}", log::toString);
         assertFalse(log.toString().contains("for a majority"), log::toString);
     }
 

@@ -36,7 +36,7 @@ class BarrierPathsTest {
         configure("write-barrier", 1).with("barrierPaths", "/locks").listing(1).start(1);
         DiskSnapshot disk;
         try (TestClient client = ensemble.client(1)) {
-            DiskSnapshot.letFirstFsyncPass();
+            DiskSnapshot.awaitFirstTick(ensemble, 1);
             client.create("/before", "");
             assertTrue(metric(1, WRITES) >= 1 && metric(1, AGE) >= 1);
             client.create("/locks", "");
@@ -64,7 +64,7 @@ class BarrierPathsTest {
         ensemble.form();
         List<DiskSnapshot> disks = new ArrayList<>();
         try (TestClient client = ensemble.client(OBSERVER)) {
-            DiskSnapshot.letFirstFsyncPass();
+            DiskSnapshot.awaitFirstTick(ensemble, 1, 2, 3, OBSERVER);
             client.create("/before", "");
             for (int id = 1; id <= OBSERVER; id++) {
                 assertTrue(metric(id, WRITES) >= 1, "server " + id + " counts writes that others acknowledged");
@@ -88,7 +88,7 @@ class BarrierPathsTest {
                 }
             }
             ensemble.awaitView(2, 1, 2, 3);
-            DiskSnapshot.letFirstFsyncPass();
+            DiskSnapshot.awaitFirstTick(ensemble, 1, 2, 3);
             client.create("/locks/last", "");
             client.create("/after", "");
             for (int id = 1; id <= 3; id++) {

@@ -1,15 +1,19 @@
 package org.lockstep.server.ensemble;
 
+import io.netty.util.internal.ThreadExecutorMap;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +22,9 @@ import java.util.stream.Stream;
  */
 final class DiskSnapshot {
     private static final int PAGE_BYTES = 4096;
+    /** The core's next tick is never further away than an idle heartbeat of 250 ms. */
+    private static final int BEYOND_NEXT_TICK_MILLIS = 260;
+
     private static final String STATE_FILES = "state\\.(.*\\.table|.*\\.values|manifest|mdb)";
 
     private final Path directory;
@@ -28,9 +35,20 @@ final class DiskSnapshot {
         this.files = files;
     }
 
-    /** A server that has just joined a view fsyncs on its next 25 ms tick, whatever maxUnsyncedMillis says. */
-    static void letFirstFsyncPass() throws InterruptedException {
-        Thread.sleep(1000);
+    /**
+     * A server requests an fsync on its first tick in a view, whatever maxUnsyncedMillis says. This returns once these
+     * servers, which must be in the view, have done so. An event loop runs its timers in order, however late it is.
+     */
+    static void awaitFirstTick(EmbeddedEnsemble ensemble, int... ids) throws Exception {
+        List<Future<?>> timers = new ArrayList<>();
+        for (int id : ids) {
+            timers.add(ensemble.server(id)
+                    .onLoop(ThreadExecutorMap::currentExecutor)
+                    .schedule(() -> {}, BEYOND_NEXT_TICK_MILLIS, TimeUnit.MILLISECONDS));
+        }
+        for (Future<?> timer : timers) {
+            ensemble.await("the next tick has passed", timer::isDone);
+        }
     }
 
     static DiskSnapshot of(Path dataDir) throws IOException {

@@ -21,6 +21,8 @@ import org.lockstep.server.serving.TestClient;
 @Tag("slow")
 class EmptyDiskTest {
     private static final String SHORT_WAIT = "200";
+    /** A server logs this after ten failure timeouts, which is much longer than it needs to form a view. */
+    private static final String LONG_WAIT = "has been without a view for";
 
     @TempDir
     Path dir;
@@ -158,9 +160,12 @@ class EmptyDiskTest {
 
             ensemble.with("failureTimeout", "400");
             ensemble.with("bootstrap.expect", "2").with("bootstrap.wait", "120000");
+            int earlierWaits = log.containing(LONG_WAIT).size();
             ensemble.start(1);
             ensemble.start(2);
-            Thread.sleep(1000); // longer than they need to form a view
+            ensemble.await(
+                    "both report that they still have no view",
+                    () -> log.containing(LONG_WAIT).size() >= earlierWaits + 2);
             assertRefusesClients(ensemble, 1);
             List<String> attemptsToFound = log.containing("is coordinating view 1 ");
             ensemble.start(3);

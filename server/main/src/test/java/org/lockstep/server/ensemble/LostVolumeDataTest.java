@@ -100,6 +100,7 @@ class LostVolumeDataTest {
         ensemble = new EmbeddedEnsemble(dir, "no-sync", size)
                 .with("maxUnsyncedMillis", "60000")
                 .with("checkpointMillis", "3600000")
+                .with("barrierPaths", "/barrier")
                 .patient();
         if (size == 1) {
             ensemble.listing(1);
@@ -114,7 +115,9 @@ class LostVolumeDataTest {
         stopAll();
         startAll();
         try (TestClient client = resume(writer)) {
-            DiskSnapshot.letFirstFsyncPass();
+            DiskSnapshot.awaitFirstTick(ensemble, IntStream.rangeClosed(1, size).toArray());
+            // Once this is answered, no fsync is in flight that could cover the next writes.
+            assertEquals(0, client.create("/barrier", "").err());
             earlier = snapshots();
             for (int i = 0; i < WRITES; i++) {
                 writer = sessionOf(
