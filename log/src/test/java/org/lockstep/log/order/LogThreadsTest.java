@@ -45,15 +45,17 @@ import org.lockstep.log.Views;
  * Payloads follow from places, and each sender's indexes have no gap here, so that everything can be told from where the
  * senders stand.
  *
- * <p>{@code -Dlog.threads.millis} makes it longer.
+ * <p>{@code -Dlog.threads.millis} makes it longer, and {@code -Dlog.threads.seed} different.
  */
 @Tag("slow")
 class LogThreadsTest {
     private static final long MILLIS = Long.getLong("log.threads.millis", 1500);
-    private static final long SEED = Long.getLong("log.threads.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("log.threads.seed", 1);
     private static final long ROUND_MILLIS = 500;
     private static final int RANKS = 3;
     private static final Path MEMORY = Path.of("/dev/shm");
+    /** A container has only 64 MB there by default. */
+    private static final long MEMORY_BYTES_MIN = 2L << 30;
     private static final int READ_EVERY_NANOS = 500_000;
     private static final int KEPT = 2000;
     private static final StorageOptions OPTIONS = new StorageOptions(64 << 20, 1 << 20, 1 << 20, 1 << 16);
@@ -97,8 +99,8 @@ class LogThreadsTest {
     /** In memory where there is such a place: without a disk to wait for, threads meet far more often. */
     @BeforeEach
     void makeDirectory() throws IOException {
-        dataDir = Files.isWritable(MEMORY) ? Files.createTempDirectory(MEMORY, "lockstep-log")
-                : Files.createTempDirectory("lockstep-log");
+        boolean fits = Files.isWritable(MEMORY) && MEMORY.toFile().getUsableSpace() >= MEMORY_BYTES_MIN;
+        dataDir = fits ? Files.createTempDirectory(MEMORY, "lockstep-log") : Files.createTempDirectory("lockstep-log");
     }
 
     @AfterEach
