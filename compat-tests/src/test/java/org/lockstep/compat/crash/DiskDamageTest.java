@@ -28,15 +28,13 @@ class DiskDamageTest {
     private static final long SEED = Long.getLong("damage.seed", 1);
     private static final FsyncPolicy POLICY = FsyncPolicy.ofKey(System.getProperty("damage.policy", "durable"));
     private static final int WRITES = 300;
-    private static final Path MEMORY = Path.of("/dev/shm");
     private static final long ROUND_SECONDS_MAX = 300;
 
     private Path scratch;
 
     @BeforeEach
     void makeScratch() throws IOException {
-        scratch = Files.isWritable(MEMORY) ? Files.createTempDirectory(MEMORY, "lockstep-damage")
-                : Files.createTempDirectory("lockstep-damage");
+        scratch = ScratchDirectory.create("lockstep-damage");
     }
 
     @AfterEach

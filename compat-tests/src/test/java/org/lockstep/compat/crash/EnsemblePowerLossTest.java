@@ -28,7 +28,6 @@ class EnsemblePowerLossTest {
     private static final int CUTS = Integer.getInteger("power.cuts", 8);
     private static final long SEED = Long.getLong("power.seed", 1);
     private static final int SIZE = RecordedEnsemble.SIZE;
-    private static final Path MEMORY = Path.of("/dev/shm");
     private static final String BOOT_ID = "lockstep.bootId";
 
     private Path scratch;
@@ -36,8 +35,7 @@ class EnsemblePowerLossTest {
 
     @BeforeEach
     void makeScratch() throws IOException {
-        scratch = Files.isWritable(MEMORY) ? Files.createTempDirectory(MEMORY, "lockstep-power")
-                : Files.createTempDirectory("lockstep-power");
+        scratch = ScratchDirectory.create("lockstep-power");
         restarted = new RestartedEnsemble(SIZE, FsyncPolicy.DURABLE, scratch.resolve("restarted"));
     }
 

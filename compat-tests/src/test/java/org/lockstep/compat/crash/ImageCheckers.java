@@ -14,7 +14,6 @@ import org.lockstep.directory.DirectoryReplacement;
 final class ImageCheckers {
     /** With fewer, starting a second process takes longer than it saves. */
     private static final int SHARED_IMAGES_MIN = 500;
-    private static final Path MEMORY = Path.of("/dev/shm");
 
     private ImageCheckers() {}
 
@@ -30,8 +29,7 @@ final class ImageCheckers {
 
     /** Recovers {@code count} images of the recording; {@code mode} is {@code power} or {@code kill}. */
     static Outcome run(Recording recording, Path scratch, long seed, int count, String mode) throws IOException {
-        // images live in memory where there is such a place: what they tell does not depend on the speed of a disk
-        Path images = Files.createTempDirectory(Files.isWritable(MEMORY) ? MEMORY : scratch, "lockstep-images");
+        Path images = ScratchDirectory.create("lockstep-images");
         try {
             List<Process> shares = new ArrayList<>();
             List<Path> outputs = new ArrayList<>();

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,7 +33,6 @@ class PolicyPowerLossTest {
     private static final int CUTS = Integer.getInteger("power.policyCuts", 2);
     private static final long SEED = Long.getLong("power.seed", 1);
     private static final int SIZE = RecordedEnsemble.SIZE;
-    private static final Path MEMORY = Path.of("/dev/shm");
     private static final String BOOT_ID = "lockstep.bootId";
     /** A view change takes about this many calls on a disk before the log switches its policy, and fewer after. */
     private static final int CALLS_AROUND_SWITCH = 40;
@@ -48,9 +46,7 @@ class PolicyPowerLossTest {
 
     @BeforeAll
     static void record() throws Exception {
-        scratch = Files.isWritable(MEMORY)
-                ? Files.createTempDirectory(MEMORY, "lockstep-policy")
-                : Files.createTempDirectory("lockstep-policy");
+        scratch = ScratchDirectory.create("lockstep-policy");
         recorded = RecordedEnsemble.make(scratch.resolve("recorded"), SEED, CHANGES);
         restarted = new RestartedEnsemble(SIZE, FsyncPolicy.DURABLE, scratch.resolve("restarted"));
     }
