@@ -23,6 +23,8 @@ jobs:
     timeout-minutes: 90
     env:
       LANG: C.UTF-8
+      # Chromium's sandbox needs user namespaces, which Docker denies. It opens only the status page of a test's server.
+      CHROMIUM_NO_SANDBOX: 'true'
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4

@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
 final class Browser implements AutoCloseable {
     private static final Pattern LISTENING = Pattern.compile("DevTools listening on ws://127.0.0.1:([0-9]+)/");
     private static final int PATIENCE_SECONDS = 180;
+    /** An environment variable, for containers: Chromium's sandbox needs user namespaces, which Docker denies. */
+    private static final String NO_SANDBOX = "CHROMIUM_NO_SANDBOX";
 
     /** What the page complained of: scripts that failed, and what its Content-Security-Policy has kept it from. */
     final List<String> complaints = new CopyOnWriteArrayList<>();
@@ -39,7 +41,7 @@ final class Browser implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of("chromium", "--headless", "--disable-gpu", "--hide-scrollbars",
                 "--disable-dev-shm-usage", "--no-first-run", "--disable-quic", "--disable-background-networking",
                 "--disable-component-update", "--disable-sync", "--remote-debugging-port=0", "--user-data-dir=" + directory));
-        if (new UnixSystem().getUid() == 0) {
+        if (new UnixSystem().getUid() == 0 || "true".equals(System.getenv(NO_SANDBOX))) {
             command.add("--no-sandbox"); // Chromium refuses to run as root with its sandbox
         }
         command.add("about:blank");
@@ -67,7 +69,8 @@ final class Browser implements AutoCloseable {
                 return Integer.parseInt(found.group(1));
             }
         }
-        throw new AssertionError("chromium has ended:\n" + said);
+        String advice = said.indexOf("sandbox") < 0 ? "" : "To run it without its sandbox, set " + NO_SANDBOX + "=true";
+        throw new AssertionError("chromium has ended:\n" + said + advice);
     }
 
     private JsonNode call(String method, Map<String, ?> parameters) throws Exception {
