@@ -70,13 +70,14 @@ final class CopyGuard {
 
     /**
      * Refuses a process that claims its listed address from another host, so that it has to answer there. As in
-     * ZooKeeper, a server with a higher id need not, so that it works behind one-way NAT.
+     * ZooKeeper, a server with a higher id need not, so that it works behind one-way NAT. Nor need one that is listed
+     * by name, because the name may still lead to its former host.
      *
-     * @param vacantAt where the last dial of {@code listed} found nobody
+     * @param vacant whether the last dial of {@code listed} found nobody
      * @return whether it was refused
      */
-    boolean refuseUntilCalledBack(Channel channel, Hello hello, PeerAddress listed, @Nullable InetAddress vacantAt) {
-        InetAddress home = vacantAt != null ? vacantAt : NetUtil.createInetAddressFromIpAddressString(listed.host());
+    boolean refuseUntilCalledBack(Channel channel, Hello hello, PeerAddress listed, boolean vacant) {
+        InetAddress home = NetUtil.createInetAddressFromIpAddressString(listed.host());
         boolean isElsewhere = home != null
                 && !home.isLoopbackAddress()
                 && !home.isAnyLocalAddress()
@@ -88,7 +89,7 @@ final class CopyGuard {
         }
         String why = "it claims to be server " + listed.serverId() + ", but connects from another host than " + listed
                 + ". It can join once it answers there. If it is a copy, give it the server.N lines of its own ensemble";
-        if (vacantAt == null) {
+        if (!vacant) {
             HelloReader.refuse(channel, Refusal.NOT_NEEDED, why); // normal for a host with several addresses
         } else {
             transport.refuse(channel, Refusal.DUPLICATE_ID, why);

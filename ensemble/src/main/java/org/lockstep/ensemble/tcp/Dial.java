@@ -144,8 +144,7 @@ final class Dial {
             } else if (done.isSuccess()) {
                 sayHello();
             } else {
-                // A name may still lead to a pod that is gone, so its silence proves nothing.
-                vacant = Sockets.reason(done.cause()).contains("refused") || NetUtil.createByteArrayFromIpAddressString(address.host()) != null;
+                vacant = true;
                 fail(Sockets.reason(done.cause()));
             }
         });
@@ -171,7 +170,7 @@ final class Dial {
         return dialed;
     }
 
-    /** Whether it has failed because the server is not running at its address. */
+    /** Whether it has failed because nobody accepted the TCP connection. */
     boolean foundVacant() {
         return vacant;
     }

@@ -62,8 +62,10 @@ final class Peer implements Dial.Outcome {
     private Dial hintedDial;
     /** Where the last dial failed; null if the name did not resolve, or the server has connected since. */
     private InetAddress unreachableAt;
-    /** Where the last dial of the listed address found nobody; otherwise null. */
-    private InetAddress vacantAt;
+    /** Whether the last dial of the listed address found nobody. */
+    private boolean vacant;
+    /** Whether the server has answered as one of another ensemble, and has not connected since. */
+    private boolean foreign;
     private Waiting waiting;
     private ScheduledFuture<?> retry;
     private int failures;
@@ -153,6 +155,14 @@ final class Peer implements Dial.Outcome {
 
     InetAddress unreachableAt() {
         return unreachableAt;
+    }
+
+    boolean isForeign() {
+        return foreign;
+    }
+
+    void setForeign() {
+        foreign = true;
     }
 
     /** Where a bulk stream is dialed. */
@@ -275,7 +285,8 @@ final class Peer implements Dial.Outcome {
     @Override
     public void onRefused(Refusal refusal, String text) {
         dial = null;
-        vacantAt = null;
+        vacant = false;
+        foreign |= refusal == Refusal.OTHER_ENSEMBLE;
         if (!refusal.isQuiet()) {
             transport.rareLog().warn("refused by " + serverId() + refusal, "Server " + serverId() + " at " + address
                     + " refused this server: " + text + refusal.advice());
@@ -288,7 +299,7 @@ final class Peer implements Dial.Outcome {
     public void onFailed(String why) {
         unreachableAt = dial.ip();
         if (address.equals(ordered)) {
-            vacantAt = dial.foundVacant() ? dial.ip() : null;
+            vacant = dial.foundVacant();
         }
         dial = null;
         transport.rareLog().warn("unreachable " + serverId(), "Cannot reach server " + serverId() + " at " + address + ": " + why
@@ -304,7 +315,7 @@ final class Peer implements Dial.Outcome {
             makeWait(channel, reader, hello);
         } else if (dial != null && dial.isHelloSent() && transport.self().serverId() < serverId()) {
             HelloReader.refuse(channel, Refusal.NOT_NEEDED, "a connection in the other direction is being set up");
-        } else if (!guest && transport.copies().refuseUntilCalledBack(channel, hello, ordered, vacantAt)) {
+        } else if (!guest && transport.copies().refuseUntilCalledBack(channel, hello, ordered, vacant)) {
             dial();
         } else {
             accept(channel, reader, hello);
@@ -395,7 +406,8 @@ final class Peer implements Dial.Outcome {
             transport.copies().onDirectPeer();
         }
         unreachableAt = null;
-        vacantAt = null;
+        vacant = false;
+        foreign = false;
         connectedAt = transport.nanoTime();
         lastIsDead = false;
         lastMember = connection.member();
