@@ -159,6 +159,24 @@ class EditedListsTest {
     }
 
     @Test
+    void hostsThatAlwaysHadTheirOwnAddressesGetNoAdvice() throws Exception {
+        for (int id = 1; id <= 3; id++) {
+            ensemble.with(id, "server." + id, ensemble.address(id).replace("127.0.0.1", "localhost"));
+        }
+        ensemble.form();
+        write(1, "/before");
+        for (int id = 1; id <= 3; id++) { // each new view has the lists compared
+            edit(id, 1, 2, 3);
+            ensemble.awaitView(1, 1, 2, 3);
+        }
+        assertEquals(List.of(), log.containing("is not adopted"));
+        assertFalse(ensemble.word(1, "srvr").contains("not in force"));
+
+        edit(1, 1, 2);
+        ensemble.await("an edit is still shown", () -> ensemble.word(2, "srvr").contains("not in force"));
+    }
+
+    @Test
     void aStandaloneServerGrowsUnderAnotherId() throws Exception {
         ensemble.listing(3).start(3);
         TestClient before = ensemble.client(3);

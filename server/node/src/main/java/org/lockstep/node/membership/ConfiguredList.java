@@ -58,6 +58,13 @@ record ConfiguredList(List<EnsembleServer> servers, long fileVersion) {
                         .allMatch(i -> ServerList.isSameMember(servers.get(i), other.servers.get(i)));
     }
 
+    /** Whether both name the same voters and observers, at whatever addresses. */
+    boolean hasSameServers(ConfiguredList other) {
+        return voterIds().equals(other.voterIds())
+                && servers.size() == other.servers.size()
+                && servers.stream().allMatch(server -> other.server(server.id()).isPresent());
+    }
+
     /** This list, with wildcard hosts and missing client ports filled in from the matching lines of other lists. */
     ConfiguredList completedFrom(Collection<ConfiguredList> others) {
         List<EnsembleServer> completed = new ArrayList<>();

@@ -26,13 +26,15 @@ record ListHistory(@Nullable ConfiguredList initial, List<Entry> entries) {
     /** The age of a list that is no operator's request at all. */
     static final long NEVER = -1;
 
+    /** The age of an edit before the first change: below every real version, but not that of a first list. */
+    private static final long EDITED_BEFORE_FIRST_CHANGE = 1;
+
     static final ListHistory EMPTY = new ListHistory(null, List.of());
 
     private static final int FORMAT = 1;
 
     /**
-     * @param since the published membership version when the list appeared; 0 if that was before the first change, or
-     * is unknown
+     * @param since the published membership version when the list appeared; 0 if no edit is known
      */
     record Entry(int serverId, ConfiguredList list, long since) {
         boolean isPlaceOf(int id, ConfiguredList other) {
@@ -103,7 +105,7 @@ record ListHistory(@Nullable ConfiguredList initial, List<Entry> entries) {
             return list.matches(published) ? NEVER : version; // the file that a server wrote last, or an edit of it
         }
         if (known != null && known.list().fileVersion() == list.fileVersion()) {
-            return version;
+            return Math.max(version, EDITED_BEFORE_FIRST_CHANGE);
         }
         return version != 0 && list.fileVersion() != 0 ? NEVER : 0;
     }

@@ -22,6 +22,10 @@ import org.lockstep.server.config.ServerList;
  */
 @NullMarked
 final class ListSurvey {
+    private static final String OWN_ADDRESSES_ADVICE =
+            ". If each host needs addresses of its own, list the same names and"
+                    + " ports everywhere, let each host resolve them, and write 0.0.0.0 for a server's own host";
+
     private final List<Integer> voterIds;
     private final List<Integer> countedIds;
     private final Map<Integer, ConfiguredList> lists;
@@ -129,11 +133,28 @@ final class ListSurvey {
      */
     Optional<ConfiguredList> pending() {
         return countedIds.stream()
-                .filter(id -> since(id) >= reconfigVersion)
+                .filter(id -> since(id) >= reconfigVersion && !hasOwnAddresses(id))
                 .flatMap(id -> Stream.ofNullable(lists.get(id)))
                 .filter(list -> !list.servers().isEmpty() && differs(list))
                 .max(Comparator.comparingLong(
                         list -> holderIds(list).stream().filter(this::isEdited).count()));
+    }
+
+    /**
+     * Whether this server's list only gives the members the addresses that its host needs, as behind NAT or in a
+     * service mesh. That is assumed if nobody has edited the list, or if no two of several voters agree.
+     */
+    boolean hasOwnAddresses(int serverId) {
+        ConfiguredList list = lists.get(serverId);
+        if (list == null || !list.voterIds().equals(voterIds) || !list.hasSameServers(published)) {
+            return false;
+        }
+        ConfiguredList initial = history.initial();
+        boolean isOutdated = initial != null && list.matches(initial);
+        boolean isUnedited = since(serverId) == 0 || !voterIds.contains(serverId);
+        boolean noTwoAgree = votersLists().count() > 2
+                && votersLists().allMatch(each -> holderIds(each).size() < 2);
+        return isUnedited && !isOutdated || noTwoAgree;
     }
 
     /** Decides on a list that {@link #differs}. */
@@ -179,7 +200,7 @@ final class ListSurvey {
                     kept.stream().filter(id -> !supporters.contains(id)).toList();
             boolean anyStale = others.stream().anyMatch(holderIds(list)::contains);
             return "Restart " + Obstacles.servers(others) + (anyStale ? " with the list in force, and then" : "")
-                    + " with it";
+                    + " with it" + (isSpelledDifferently(list) ? OWN_ADDRESSES_ADVICE : "");
         }
         if (list.voterIds().size() == 1) {
             return "To shrink to one voter, use reconfig or zkServer.sh recover";
@@ -196,6 +217,10 @@ final class ListSurvey {
         return "It keeps too few of them, so take two steps. Restart servers " + between
                 + " one by one with a list of just those servers. Once that is in force, restart servers "
                 + list.servers().stream().map(EnsembleServer::id).toList() + " with the final list";
+    }
+
+    private boolean isSpelledDifferently(ConfiguredList list) {
+        return votersLists().anyMatch(other -> other.hasSameServers(list) && !other.matches(list));
     }
 
     /** Lines from several files may clash. Every server must be able to read what is stored. */

@@ -20,7 +20,7 @@ class ListSurveyTest {
     private final Map<Integer, ConfiguredList> files = new TreeMap<>();
     private List<Integer> voterIds = List.of(1, 2, 3);
     private ConfiguredList published;
-    private long version;
+    private long version = 1L << 32;
     private long reconfigVersion;
     private ListHistory history = ListHistory.EMPTY;
 
@@ -83,6 +83,39 @@ class ListSurveyTest {
         assertEquals(Optional.empty(), survey().pending());
         assertTrue(restart(list(1, 2, 4), 2).endsWith("Restart servers [1, 4] with it"));
         assertEquals(Optional.of(list(1, 2, 4)), survey().pending());
+    }
+
+    /** Server {@code id} is listed at {@code address}, and the others by their names. */
+    private static ConfiguredList listWith(int id, String address, int... ids) throws ConfigException {
+        return parse(ServerList.write(list(ids).servers()).replace("zk" + id + ":2888", address));
+    }
+
+    @Test
+    void aPrivateAddressIsPendingOnlyIfItIsAnEdit() throws Exception {
+        files.put(3, listWith(3, "10.0.0.3:2888", 1, 2, 3));
+        restart(list(1, 2, 3), 1, 2);
+        assertEquals(Optional.empty(), survey().pending());
+        assertTrue(survey().hasOwnAddresses(3));
+
+        ConfiguredList moved = listWith(3, "new3:2888", 1, 2, 3);
+        assertTrue(restart(moved, 3).contains("Restart servers [1, 2] with it"));
+        assertEquals(Optional.of(moved), survey().pending());
+        assertNull(restart(moved, 2));
+        adopt(moved);
+        assertEquals(Optional.of(list(1, 2, 3)), survey().pending(), "server 1 still has the old address");
+    }
+
+    @Test
+    void listsWithLocalPortsArePendingOnlyIfTheyChangeTheServers() throws Exception {
+        for (String port : List.of(":2001", ":2002")) {
+            for (int id = 1; id <= 3; id++) {
+                files.put(id, listWith(id % 3 + 1, "localhost" + port, 1, 2, 3));
+            }
+            assertEquals(Optional.empty(), survey().pending());
+        }
+        restart(listWith(2, "localhost:2002", 1, 2, 3, 4), 1);
+        assertTrue(restart(listWith(3, "localhost:2002", 1, 2, 3, 4), 2).contains("let each host resolve them"));
+        assertTrue(survey().pending().isPresent());
     }
 
     @Test
