@@ -15,7 +15,7 @@ Creates a server's data directories and its myid file, and makes it forget its p
 
   --configfile=FILE  the zoo.cfg that names the directories (default $ZOOCFG)
   --myid=N           this server's id in its server.N line
-  --force            delete existing Lockstep data
+  --force            reset a stopped server: delete its znodes, sessions and votes
   -h, --help         show this help
   --version          print the version
 TEXT
@@ -48,6 +48,17 @@ parse_arguments() {
         || die 1 "Error: --myid=$MYID is not a server id; give a 64-bit integer other than -1."
 }
 
+# An empty server beside quarantined data waits for the ensemble that the data came from, so that data is moved.
+move_quarantined_data() {
+    local folder kept
+    kept=$1/before-reset-$(date +%Y%m%d-%H%M%S)
+    for folder in "$1"/damaged-* "$1"/other-history-* "$1"/server-*; do
+        [[ -e $folder/lockstep-3 || -e $folder/REPLACES-DAMAGED ]] || continue
+        { mkdir -p "$kept" && mv "$folder" "$kept/"; } || die 1 "Error: cannot move $folder to $kept."
+        echo "Moved $folder to $kept. Delete it when you no longer need it." >&2
+    done
+}
+
 parse_arguments "$@"
 # The lines on standard output are ZooKeeper's, because playbooks match on them.
 [[ -e $ZOOCFG ]] || echo "Unable to find config file at $ZOOCFG"
@@ -69,7 +80,9 @@ done
 if [[ -n $FORCE ]]; then
     ! find_user_of "$data" || die 1 "Error: a server is using $data as process $PID; stop it first."
     echo "Force enabled, data/txnlog directories will be re-initialized"
-    rm -rf "$data/lockstep-3" "${log:-$data}/lockstep-3" || die 1 "Error: cannot delete the old data in $data."
+    rm -rf "$data"/lockstep-[0-9] "$data/zookeeper-takeover" "${log:-$data}/lockstep-3" \
+        || die 1 "Error: cannot delete the old data in $data."
+    move_quarantined_data "$data"
 fi
 # Otherwise the empty server would wait for the ensemble that it remembers.
 rm -f "$ZOOCFG.members" || echo "Warning: cannot delete $ZOOCFG.members; the server may wait for its previous ensemble." >&2

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +24,8 @@ import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.directory.DataDirectory;
+import org.lockstep.files.StorageOptions;
 import org.lockstep.wire.door.FreePorts;
 
 /** bin/zkServer.sh: commands, messages and exit codes, with the classes that this test was built with. */
@@ -299,7 +302,16 @@ class ZkServerScriptTest {
         Run again = initialize.run("--myid=4", file);
         assertEquals(1, again.code());
         assertTrue(again.err().contains("data already exists in " + data), again.toString());
+        Path levelMark = Files.createFile(pidFile.resolveSibling("lockstep-8"));
+        Path quarantined = Files.createDirectories(pidFile.resolveSibling("damaged-20260101-000000/lockstep-3"));
         assertEquals(0, initialize.run("--myid=1001", "--force", file).code());
+        assertFalse(Files.exists(levelMark) || Files.exists(quarantined));
+        try (DataDirectory reset = DataDirectory.openMember(data.getParent(), data.getParent(), StorageOptions.DEFAULT);
+                Stream<Path> files = Files.walk(data.getParent())) {
+            assertFalse(reset.isReplacement(), "it may found a new ensemble");
+            assertTrue(files.anyMatch(kept -> kept.endsWith("damaged-20260101-000000/lockstep-3")));
+        }
+        assertEquals(0, initialize.run("--force", file).code());
         assertEquals("1001\n", Files.readString(pidFile.resolveSibling("myid")));
         assertFalse(Files.exists(data));
         Path zooKeepers = Files.createDirectory(pidFile.resolveSibling("version-2"));

@@ -71,7 +71,8 @@ public final class DiskOwnership {
 
     /** What to do with another server's directories. A copy may be all that is left of the data. */
     public static String advice(Path state, Path log) {
-        return "If it is the original, correct myid or the server.N lines."
+        return "If it is the original, correct myid or the server.N lines; to give it another id, follow \"Renumber"
+                + " servers\" in docs/operations.md."
                 + " If it is a copy, and the other servers in those lines are serving or each have their own data,"
                 + " move " + (state.equals(log) ? state : state + " and " + log)
                 + " away and start again: this server then gets the data from them."

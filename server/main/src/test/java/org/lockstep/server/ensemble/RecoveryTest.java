@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.server.ServerRecovery;
+import org.lockstep.server.StartException;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.serving.TestClient;
 import org.lockstep.wire.ErrorCode;
@@ -114,6 +115,36 @@ class RecoveryTest {
             ensemble.await("the expired session's ephemeral is gone", () -> !resumed.exists("/saw-more"));
             ensemble.stop(1); // the other two are voters
             assertTrue(resumed.create("/after", "").zxid() > lostZxid);
+        }
+    }
+
+    /** Follows "Renumber servers" in operations.md. */
+    @Test
+    void twoHostsSwapTheirIds() throws Exception {
+        ensemble = new EmbeddedEnsemble(temp, "no-sync", 3);
+        ensemble.form();
+        TestClient client = ensemble.client(1);
+        long zxid = createEphemeral(client, "/lock");
+        List.of(1, 2, 3).forEach(ensemble::stop);
+        client.close();
+        Files.move(ensemble.dataDir(1), temp.resolve("swapped"));
+        Files.move(ensemble.dataDir(3), ensemble.dataDir(1));
+        Files.move(temp.resolve("swapped"), ensemble.dataDir(3));
+        for (int id = 1; id <= 3; id++) { // the hosts keep their addresses
+            ensemble.with(id, "server.1", ensemble.address(3)).with(id, "server.3", ensemble.address(1));
+        }
+        Exception refusal = assertThrows(StartException.class, () -> ensemble.start(1));
+        assertTrue(refusal.getMessage().contains("\"Renumber servers\" in docs/operations.md"), refusal::getMessage);
+
+        UUID renumbered = recover(1); // this host was stopped last
+        assertEquals(Coverage.COMPLETE, findings.coverage());
+        join(2, renumbered);
+        join(3, renumbered);
+        ensemble.form();
+        try (TestClient resumed = resume(3, client, zxid)) {
+            assertTrue(resumed.exists("/lock"));
+            ensemble.stop(1);
+            assertEquals(ErrorCode.OK, resumed.create("/after", "").err());
         }
     }
 
