@@ -1,5 +1,7 @@
 package org.lockstep.compat.migration;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.lockstep.compat.clients.Await;
+import org.lockstep.compat.clients.ZkCli;
 import org.lockstep.compat.servers.Command;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.NetworkLab;
@@ -79,7 +82,10 @@ final class LabHosts implements AutoCloseable {
 
     /** Grows production from a standalone server, so that its data has the addresses of all three. */
     void startProduction() throws Exception {
-        production.get(0).server().start().stop();
+        ServerProcess first = production.get(0).server().start();
+        // Without any data, it would count as an empty server.
+        assertEquals(0, ZkCli.once(first.connectString(), "set", "/", "grown").exitCode());
+        first.stop();
         list(production, production);
         start(production);
         for (Host host : production) {

@@ -36,8 +36,8 @@ enum Refusal {
 
     /** What both sides add to their log line. It is not sent, because the text of a refusal is short. */
     String advice() {
-        return this != OTHER_ENSEMBLE ? "" : ". After a recovery, stop the server that has the old data and run zkServer.sh recover "
-                + "--join on it; otherwise correct dataDir or the address";
+        return this != OTHER_ENSEMBLE ? "" : ". After a recovery, or if both servers have run alone, stop the one whose data you do not "
+                + "want and run zkServer.sh recover --join on it; otherwise correct dataDir or the address";
     }
 
     /** The refusal of that code; an unknown one of a later version is taken for a loud one. */

@@ -148,6 +148,11 @@ public final class TcpTransport implements Transport {
                 .flatMap(peer -> LoopbackListener.of(options.self().host(), door.ip(), peer.unreachableAt()).stream()).findFirst();
     }
 
+    /** The listed servers that have answered as servers of another ensemble, and have not connected since. */
+    public List<Integer> foreignServerIds() {
+        return peers.values().stream().filter(Peer::isForeign).map(Peer::serverId).toList();
+    }
+
     /** The IP address at the other end of the connection to a peer; null if there is no connection. */
     public InetAddress remoteIp(int serverId) {
         PeerConnection connection = peer(serverId).connection();
@@ -334,6 +339,7 @@ public final class TcpTransport implements Transport {
 
     void checkEnsemble(PeerConnection connection) {
         if (isForeign(connection.peerEnsembleId())) {
+            peer(connection.member().serverId()).setForeign();
             connection.end("it belongs to another ensemble, " + connection.peerEnsembleId());
         }
     }

@@ -39,6 +39,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     private static final String CONDEMNED_MARK = "STATE-IS-DAMAGED";
     /** Marks a disk whose log was found to be an older copy. */
     private static final String FORGETFUL_MARK = "LOG-IS-AN-OLDER-COPY";
+    private static final String UNUSED_PREFIX = "standalone-";
     private static final String BOOT_ID_PROPERTY = "lockstep.bootId";
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
@@ -145,6 +146,9 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
             if (diskId != null && Files.notExists(logDirectory)
                     && MissingVolume.wasMovedAside(lock.dataLogDir(), SetAside.OTHER_HISTORY, diskId)) {
                 replaceHistory(options);
+            } else if (diskId != null && Files.notExists(logDirectory)
+                    && MissingVolume.wasMovedAside(lock.dataLogDir(), UNUSED_PREFIX, diskId)) {
+                replaceUnused(options);
             } else {
                 replaceDisk(options, e.getMessage());
             }
@@ -201,6 +205,13 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
                 + "the ensemble lacks. To go back to them, stop all servers, put its lockstep-3 in place of the new one (in dataLogDir "
                 + "too), and run zkServer.sh recover here. Otherwise delete it (docs/backup.md)",
                 moveAside(options, SetAside.OTHER_HISTORY));
+    }
+
+    /** Moves the files of a standalone server without users' znodes aside. The new disk may found an ensemble. Nothing may be open. */
+    public void replaceUnused(StorageOptions options) {
+        LOG.info("This server has only run standalone and holds no znodes of users, so it starts with an empty data directory, like a new "
+                + "server of the listed ensemble. Its sessions have ended. The old files are in {}, which you can delete",
+                moveAside(options, UNUSED_PREFIX));
     }
 
     private Path moveAside(StorageOptions options, String prefix) {

@@ -36,7 +36,8 @@ public final class MissingVolume {
         if (stateDisk == null) {
             return;
         }
-        if (Files.notExists(log) && !wasMovedAside(dataLogDir, "{damaged,other-history,server}-", stateDisk)) {
+        if (Files.notExists(log)
+                && !wasMovedAside(dataLogDir, "{damaged,other-history,server,standalone}-", stateDisk)) {
             throw ofLog(dataDir, dataLogDir);
         }
         String logDisk = diskIdOf(log);

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ import org.lockstep.replica.apply.MissingWrites;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.IncomingState;
+import org.lockstep.state.machine.StateMachine;
 import org.lockstep.store.StateFiles;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.common.ReceivedState;
@@ -111,6 +113,13 @@ final class LmdbStorage implements Storage {
     }
 
     @Override
+    public boolean testState(Predicate<StateMachine> test) {
+        try (StateStore store = StateStore.open(directory, OPTIONS, new MetricRegistry())) {
+            return test.test(LmdbStoredState.newStateMachine(store, config));
+        }
+    }
+
+    @Override
     public IncomingState importState(byte[] header, int featureLevel) {
         directory.markFeatureLevel(featureLevel);
         return state().store().receive(header, OPTIONS);
@@ -170,6 +179,11 @@ final class LmdbStorage implements Storage {
         } catch (DataDirectoryException unreadable) {
             return true;
         }
+    }
+
+    @Override
+    public void replaceUnused() {
+        directory.replaceUnused(OPTIONS);
     }
 
     @Override

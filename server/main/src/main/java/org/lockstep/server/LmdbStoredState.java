@@ -59,7 +59,7 @@ final class LmdbStoredState implements StoredState {
 
     @Override
     public StateMachine load() {
-        StateMachine machine = newStateMachine(config.get());
+        StateMachine machine = newStateMachine(store, config.get());
         // The watcher reads the count without synchronization: an outdated one is good enough.
         room = closer.add(new DiskRoom(
                 directory,
@@ -73,7 +73,7 @@ final class LmdbStoredState implements StoredState {
         return machine;
     }
 
-    private StateMachine newStateMachine(ServerConfig now) {
+    static StateMachine newStateMachine(StateStore store, ServerConfig now) {
         StateOptions options = new StateOptions(
                 now.skipAcl(),
                 now.extendedTypesEnabled(),

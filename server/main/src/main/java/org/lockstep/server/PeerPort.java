@@ -2,6 +2,7 @@ package org.lockstep.server;
 
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -172,6 +173,12 @@ final class PeerPort implements PeerNetwork, AutoCloseable {
                     self.address(),
                     e.getMessage());
         }
+    }
+
+    @Override
+    public List<Integer> foreignServerIds() {
+        Transport opened = transport;
+        return opened == null ? List.of() : Transports.tcpOf(opened).foreignServerIds();
     }
 
     /** Extends the report of a server that is not ready, if peers cannot reach this port. On the main event loop. */

@@ -101,22 +101,28 @@ final class DiskRepair {
         return stored == null || known != null && known.viewId() > stored.viewId() ? known : stored;
     }
 
-    /** The files of another server are replaced first, if they hold no votes. */
+    /** First replaces the files of another server that hold no votes, or those of an unused standalone server. */
     private MemberLog openOwnLog() {
         MemberLog log = openLog();
         OptionalInt other;
+        boolean unused;
         try {
             other = ownership.replaceableOwner(log.recovered());
+            unused = new UnusedStandalone(storage, platform.owner(), log).yieldsTo(membership.configured());
         } catch (RuntimeException e) {
             log.close();
             throw e;
         }
-        if (other.isEmpty()) {
+        if (other.isEmpty() && !unused) {
             return log;
         }
         boolean hasView = log.recovered().decided() != null;
         log.close();
-        storage.replaceCopy(other.getAsInt(), hasView);
+        if (other.isPresent()) {
+            storage.replaceCopy(other.getAsInt(), hasView);
+        } else {
+            storage.replaceUnused();
+        }
         return openLog();
     }
 

@@ -13,6 +13,7 @@ import org.lockstep.node.host.Closer;
 import org.lockstep.node.host.Host;
 import org.lockstep.node.host.NodeOptions;
 import org.lockstep.node.host.Platform;
+import org.lockstep.node.membership.GrowthGuard;
 import org.lockstep.node.membership.MembershipKeeper;
 import org.lockstep.node.membership.MembershipReporter;
 import org.lockstep.node.membership.ReconfigPlanner;
@@ -37,6 +38,7 @@ final class Opening {
     private final Reopener reopener;
     private final Incarnations incarnations;
     private final Replica replica;
+    private final GrowthGuard growth;
     private final MembershipKeeper keeper;
     private List<@Nullable ServerSettings> announced = List.of();
 
@@ -66,8 +68,9 @@ final class Opening {
                 platform.replicaOptions(membership.options().slotBytesMax()),
                 platform.metrics(),
                 new StateRepair(repair, disk.stored(), () -> reopen(CarryOver.NONE), host));
-        keeper = new MembershipKeeper(
-                replica, platform.loop()::nanoTime, reporter, membership.trusted(), disk.formerId());
+        growth = new GrowthGuard(
+                replica, platform.loop()::nanoTime, membership.configured(), membership.network(), disk.formerId());
+        keeper = new MembershipKeeper(replica, platform.loop()::nanoTime, reporter, membership.trusted(), growth);
     }
 
     private void reopen(CarryOver carried) {
@@ -82,15 +85,16 @@ final class Opening {
         MainLoop loop = platform.loop();
         MembershipWatch watch = new MembershipWatch(
                 loop, membership, incarnations::core, host::ready, () -> reopen(CarryOver.NONE), host);
-        ViewListener clients = platform.attach(new Backend(
+        ViewListener frontend = platform.attach(new Backend(
                 replica,
                 disk.lostWrites(),
                 membership.follows(),
                 reconfig(),
                 keeper::shownIn,
                 keeper::pendingList,
-                () -> watch.explain(replica.status().report())));
-        PeriodicChecks checks = new PeriodicChecks(loop, () -> check(watch), this::isChanging);
+                () -> growth.explain(watch.explain(replica.status().report()))));
+        ClientGate clients = new ClientGate(growth, frontend);
+        PeriodicChecks checks = new PeriodicChecks(loop, () -> check(watch, clients), this::isChanging);
         replica.setViewListener(new Views(watch, checks, clients));
         closer.add(replica.shutdown()::stop);
         replica.start(disk.found());
@@ -102,8 +106,9 @@ final class Opening {
         platform.serve();
     }
 
-    private void check(MembershipWatch watch) {
+    private void check(MembershipWatch watch, ClientGate clients) {
         watch.check();
+        replica.requests().whenWhole(clients::update);
         keeper.check();
         platform.checkSettings();
     }
@@ -114,7 +119,10 @@ final class Opening {
         for (EnsembleServer server : membership.ensemble().servers()) {
             announced.add(replica.configuration().announced(server.id()));
         }
-        return !announced.equals(before) || !replica.status().role().servesClients() || keeper.isChanging();
+        return !announced.equals(before)
+                || !replica.status().role().servesClients()
+                || keeper.isChanging()
+                || growth.isGrowing();
     }
 
     private @Nullable ServerLists reconfig() {
@@ -142,9 +150,7 @@ final class Opening {
             watch.checkView();
             keeper.viewBegan(view);
             checks.noteChange();
-            if (!keeper.awaitsOthers()) {
-                clients.viewBegan(view);
-            }
+            clients.viewBegan(view);
             host.ready();
         }
 

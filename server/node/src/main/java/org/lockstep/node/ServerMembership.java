@@ -126,6 +126,10 @@ final class ServerMembership {
         return trusted;
     }
 
+    PeerNetwork network() {
+        return network;
+    }
+
     EnsembleOptions options() {
         return options;
     }

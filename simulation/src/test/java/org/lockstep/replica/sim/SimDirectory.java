@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.MemberLog;
@@ -18,6 +19,7 @@ import org.lockstep.replica.apply.MissingWrites;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.IncomingState;
 import org.lockstep.state.StateDoesNotFitException;
+import org.lockstep.state.machine.StateMachine;
 
 /** A machine's data directory. It outlives the processes that open it. */
 @NullMarked
@@ -196,6 +198,11 @@ final class SimDirectory implements Storage, OwnerRecord {
     }
 
     @Override
+    public boolean testState(Predicate<StateMachine> test) {
+        return false; // only a standalone server's state is tested, and simulated servers always have a list
+    }
+
+    @Override
     public IncomingState importState(byte[] header, int featureLevel) {
         imported = null;
         if (!fitsTwoStates && stored.mark() != null) {
@@ -255,6 +262,11 @@ final class SimDirectory implements Storage, OwnerRecord {
     @Override
     public void replaceCopy(int otherId, boolean hasView) {
         throw new SimulationFailure("server " + machine.serverId() + " takes its disk for that of server " + otherId);
+    }
+
+    @Override
+    public void replaceUnused() {
+        throw new SimulationFailure("server " + machine.serverId() + " takes its disk for an unused one");
     }
 
     @Override

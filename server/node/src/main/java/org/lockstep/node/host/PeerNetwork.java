@@ -1,5 +1,6 @@
 package org.lockstep.node.host;
 
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,11 @@ public interface PeerNetwork {
 
     /** Listens at another address from now on, if the port is open. Returns at once. */
     void move(EnsembleServer self);
+
+    /** The servers that have answered as another ensemble, and have not connected since. On the main event loop. */
+    default List<Integer> foreignServerIds() {
+        return List.of();
+    }
 
     void close();
 }

@@ -2,6 +2,7 @@ package org.lockstep.node.host;
 
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.MemberLog;
@@ -10,6 +11,7 @@ import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.replica.apply.DeadlyRequests;
 import org.lockstep.replica.apply.MissingWrites;
 import org.lockstep.state.IncomingState;
+import org.lockstep.state.machine.StateMachine;
 
 /** An open data directory. It reports damage and carries out repairs, but the node decides on them. */
 @NullMarked
@@ -28,6 +30,9 @@ public interface Storage {
     MemberLog openLog(boolean hasPeers);
 
     StoredState openState();
+
+    /** Opens the state just for {@code test}, and stores nothing that it applies. The state must be closed. */
+    boolean testState(Predicate<StateMachine> test);
 
     /**
      * Begins to store the state of another server, in place of any earlier copy. Any thread.
@@ -65,6 +70,9 @@ public interface Storage {
      *     {@link #isReplacement}
      */
     void replaceCopy(int ownerId, boolean hasView);
+
+    /** Moves the files aside, and makes a blank disk that may found an ensemble. Nothing may be open. */
+    void replaceUnused();
 
     /** Quarantines the state, and makes an empty one. The log and its votes stay. */
     void replaceState(String reason);

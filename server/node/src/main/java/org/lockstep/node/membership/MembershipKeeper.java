@@ -50,7 +50,7 @@ public final class MembershipKeeper {
     private final ConfiguredList own;
     private final AnnouncedLists announced;
     private final TrustedAddresses trusted;
-    private final int formerId;
+    private final GrowthGuard growth;
     private @Nullable Membership seen;
     private @Nullable Membership watched;
     private ListHistory history = ListHistory.EMPTY;
@@ -64,18 +64,17 @@ public final class MembershipKeeper {
     private long absentSinceNanos;
     private String pendingList = "";
 
-    /** @param formerId see {@link StandaloneGrowth#formerId} */
     public MembershipKeeper(
             Replica replica,
             LongSupplier nanoTime,
             MembershipReporter reporter,
             TrustedAddresses trusted,
-            int formerId) {
+            GrowthGuard growth) {
         this.trusted = trusted;
         this.replica = replica;
         this.nanoTime = nanoTime;
         this.reporter = reporter;
-        this.formerId = formerId;
+        this.growth = growth;
         configured = reporter.configured();
         own = ConfiguredList.of(configured);
         announced = new AnnouncedLists(replica, configured.myId(), own);
@@ -111,15 +110,6 @@ public final class MembershipKeeper {
     public void excluded() {
         view = null;
         requestInFlight = false;
-    }
-
-    /** Whether clients must wait: a standalone server's data under another id may be a copy of one that serves. */
-    public boolean awaitsOthers() {
-        ViewRecord decided = replica.status().decided();
-        return formerId != StandaloneGrowth.NONE
-                && own.voterIds().size() > 1
-                && decided != null
-                && decided.rosterVersion() == 0;
     }
 
     /** Whether the membership has changed since the last call, or a change is in progress. */
@@ -275,7 +265,9 @@ public final class MembershipKeeper {
     private void consider(ListSurvey survey, Membership now, List<Integer> voterIds) {
         Verdict verdict = survey.judge(own);
         String obstacle = obstacle(verdict, voterIds);
-        if (obstacle != null) {
+        if (verdict.obstacle() != null && survey.hasOwnAddresses(configured.myId())) {
+            reporter.listAgrees();
+        } else if (obstacle != null) {
             reporter.listNotAdopted(survey.published(), obstacle);
         } else if (survey.history().equals(history) && verdict.supporterIds().contains(configured.myId())) {
             LOG.info(
@@ -318,12 +310,7 @@ public final class MembershipKeeper {
                     + next.stream().filter(id -> !isAvailable(id)).toList() + " cannot be reached"
                     + (next.stream().anyMatch(replica.lowDisk()::hasStopped) ? " or have a full disk" : "");
         }
-        if (awaitsOthers()
-                && own.server(formerId).isPresent()
-                && !replica.status().hears(formerId)) {
-            return "this data comes from server " + formerId + ", which must first be started with an empty dataDir";
-        }
-        return null;
+        return growth.adoptionObstacle();
     }
 
     private static byte[] bytes(ConfiguredList list) {

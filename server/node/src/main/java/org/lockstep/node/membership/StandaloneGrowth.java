@@ -56,6 +56,11 @@ public final class StandaloneGrowth {
         return former == serverId ? NONE : former;
     }
 
+    /** Whether the data has ever been started under a second id. */
+    public static boolean wasRenamed(MemberLog log) {
+        return log.record(RECORD) != null;
+    }
+
     private boolean hasOtherId(ViewRecord view) {
         return view.roster() == null
                 && view.voters().size() == 1
