@@ -57,6 +57,23 @@ drop_in() {
     systemctl daemon-reload
 }
 
+# Makes a unit like the packaged one, with ports and directories of its own.
+copy_service() {
+    cp -a /etc/lockstep "/etc/lockstep$1"
+    sed -i "s|/lockstep$|&$1|; s|^clientPort=.*|clientPort=218$1\nadmin.enableServer=false|" "/etc/lockstep$1/zoo.cfg"
+    systemctl cat lockstep | sed "s|Directory=lockstep$|&$1|; s|^\[Service]|&\nEnvironment=ZOOCFGDIR=/etc/lockstep$1|" \
+        >"/etc/systemd/system/lockstep$1.service"
+}
+
+# list_servers SUFFIX ID: does what a role does after the package has started the server.
+list_servers() {
+    local id
+    for id in 1 2 3; do echo "server.$id=127.0.0.1:288$id:388$id;218$id"; done >>"/etc/lockstep$1/zoo.cfg"
+    echo "$2" >"/var/lib/lockstep$1/myid"
+}
+
+all_serve() { lockstep status | grep '^3 of 3 voters are serving'; }
+
 purge() {
     dpkg --purge lockstep
     [[ ! -e /var/lib/lockstep && ! -e /etc/lockstep && ! -e /usr/share/lockstep && $(property LoadState) == not-found ]]
@@ -70,6 +87,28 @@ compgen -G '/usr/share/lockstep/lib/*.jsa'
 configure
 systemctl enable --now lockstep
 property StatusText | grep 'serves ZooKeeper clients on '
+
+say three servers that were started alone form an ensemble
+copy_service 2
+copy_service 3
+systemctl daemon-reload
+systemctl start lockstep2 lockstep3
+zkCli.sh -server 127.0.0.1:2183 ls / 2>/dev/null | grep '^\[zookeeper]'
+cp /etc/lockstep/zoo.cfg /given/standalone.cfg
+list_servers '' 1
+list_servers 2 2
+list_servers 3 3
+systemctl kill --signal KILL --kill-whom main lockstep3
+systemctl restart lockstep lockstep2
+await "the ensemble serves" all_serve
+ls -d /var/lib/lockstep{,2,3}/standalone-*
+zkCli.sh create /hello ensemble 2>&1 | grep Created
+systemctl stop lockstep lockstep2 lockstep3
+
+say a reset server starts empty
+cp /given/standalone.cfg /etc/lockstep/zoo.cfg
+zkServer-initialize.sh --force
+systemctl start lockstep
 
 say the commands
 zkCli.sh create /hello world 2>&1 | grep Created
