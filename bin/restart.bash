@@ -203,7 +203,7 @@ hand_over_in_background() {
     build_successor_command "$DATA_DIR/restart.status"
     # Without that file, nothing could stop the new process.
     : 2>/dev/null >"$PID_FILE.new" || die 1 "Error: cannot create $PID_FILE.new. The old process $OLD_PID keeps running."
-    launch_successor >"$OUT.new" 2>&1 || die 1 "Error: cannot write $OUT.new; set ZOO_LOG_DIR to a writable directory."
+    { : >"$OUT.new" && launch_successor >>"$OUT.new" 2>&1; } || die 1 "Error: cannot write $OUT.new; set ZOO_LOG_DIR to a writable directory."
     echo -n "$NEW_PID" >"$PID_FILE.new"
     await_handover
     if [[ $RESULT == serving || $RESULT == waiting ]]; then

@@ -298,7 +298,8 @@ start() {
     # The last words of the run before are often the reason for this one.
     [[ ! -s $OUT ]] || mv "$OUT" "$OUT.1"
     echo -n "Starting zookeeper ... "
-    launch_detached >"$OUT" 2>&1 || die 1 "FAILED TO START" 2>&1
+    # Appending lets logrotate truncate the file.
+    launch_detached >>"$OUT" 2>&1 || die 1 "FAILED TO START" 2>&1
     PID=$!
     write_pid || { kill "$PID"; die 1 "FAILED TO WRITE PID" 2>&1; }
     note=$(run_java org.lockstep.cli.local.StartWait "$CFG" "$PID")
