@@ -194,6 +194,21 @@ groups:
           summary: "{{ $labels.instance }} has quarantined data files"
           description: "Its data was damaged, or newer than the restored disks of the others. The alert lasts while a damaged-* or other-history-* directory exists."
           runbook: docs/troubleshooting.md#data-is-damaged-or-lost
+      - alert: DataFilesDeleted
+        expr: lockstep_storage_files_deleted > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Data files of {{ $labels.instance }} were deleted"
+          description: "It restores them by itself, but a crash at that moment could lose data. Find the cleanup job, and exclude Lockstep's files."
+          runbook: docs/troubleshooting.md#files-were-deleted
+      - alert: DataFilesMissing
+        expr: lockstep_storage_files_missing > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has not restored its deleted data files"
+          description: "Only the running process still has their content. Do not restart it, and read its log."
+          runbook: docs/troubleshooting.md#files-were-deleted
       - alert: WritesNotFlushed
         expr: unsafe_fsync_policy > 0
         labels: {severity: info}

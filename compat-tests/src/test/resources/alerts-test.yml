@@ -407,6 +407,30 @@ tests:
               summary: "a has quarantined data files"
               description: "Its data was damaged, or newer than the restored disks of the others. The alert lasts while a damaged-* or other-history-* directory exists."
               runbook: docs/troubleshooting.md#data-is-damaged-or-lost
+  - name: files are deleted, and stay missing
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_storage_files_deleted{job="zk", instance="a"}', values: 0x9 2x9}
+      - {series: 'lockstep_storage_files_missing{job="zk", instance="a"}', values: 0x9 2x9}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: DataFilesDeleted, exp_alerts: []}
+      - eval_time: 10m
+        alertname: DataFilesDeleted
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "Data files of a were deleted"
+              description: "It restores them by itself, but a crash at that moment could lose data. Find the cleanup job, and exclude Lockstep's files."
+              runbook: docs/troubleshooting.md#files-were-deleted
+      - {eval_time: 10m, alertname: DataFilesMissing, exp_alerts: []}
+      - eval_time: 11m
+        alertname: DataFilesMissing
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk, instance: a}
+            exp_annotations:
+              summary: "a has not restored its deleted data files"
+              description: "Only the running process still has their content. Do not restart it, and read its log."
+              runbook: docs/troubleshooting.md#files-were-deleted
   - name: the fsync policy becomes unsafe
     interval: 1m
     input_series:

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.lockstep.directory.DirectoryReplacement;
+import org.lockstep.files.LogLink;
 
 /**
  * What happens to the disk of a server that does not run.
@@ -85,7 +86,7 @@ record DiskDamage(int victim, Kind kind, String file, long at) {
     private static List<String> files(Path dataDir) throws IOException {
         try (Stream<Path> all = Files.walk(dataDir)) {
             return all.filter(Files::isRegularFile).map(file -> dataDir.relativize(file).toString())
-                    .filter(name -> name.contains("/") && !name.endsWith("-lock")).sorted().toList();
+                    .filter(name -> name.contains("/") && !name.endsWith("-lock") && !LogLink.is(Path.of(name))).sorted().toList();
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.lockstep.files.LogLink;
 
 /**
  * Rebuilds from a trace the directories that a crash at a given time may leave. The traced directory must have been empty when
@@ -44,9 +45,9 @@ final class DiskImages {
         }
     }
 
-    /** True for what nobody believes after a power cut: LMDB's lock files, and which request was being applied. */
+    /** True for what nobody believes after a power cut: LMDB's lock files, which request was being applied, and a copy of the log's link. */
     static boolean isVoid(String path) {
-        return path.endsWith("-lock") || path.endsWith("lock.mdb") || path.endsWith("/applying");
+        return path.endsWith("-lock") || path.endsWith("lock.mdb") || path.endsWith("/applying") || LogLink.is(Path.of(path));
     }
 
     List<IoEvent> events() {

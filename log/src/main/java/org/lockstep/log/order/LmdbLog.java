@@ -21,6 +21,7 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.DataFiles;
+import org.lockstep.files.HeldFiles;
 import org.lockstep.files.LmdbEnv;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
@@ -45,6 +46,7 @@ public final class LmdbLog implements MemberLog {
 
     private final FsyncPolicy configured;
     private final DataFiles directory;
+    private final HeldFiles heldFiles;
     private final StorageOptions options;
     private final String bootId;
     private final DiskLog disk;
@@ -54,6 +56,7 @@ public final class LmdbLog implements MemberLog {
     private final UnfoldedSlots unfolded;
     private final OrderReader reader;
     private Recovered recovered;
+    private boolean closed;
     /** Who has installed the current view, if that happened since the log was opened; else null. */
     private MemberId installedAs;
 
@@ -61,6 +64,7 @@ public final class LmdbLog implements MemberLog {
             TailMedium medium) {
         this.configured = configured;
         this.directory = directory;
+        this.heldFiles = directory.heldFiles();
         this.options = options;
         this.bootId = directory.bootId();
         this.disk = disk;
@@ -105,7 +109,15 @@ public final class LmdbLog implements MemberLog {
         DiskLog disk = DiskLog.open(directory.logFile(), directory.diskId(), options, toleratesDamage, metrics);
         LmdbLog log = new LmdbLog(policy, disk, metrics, directory, options, medium);
         try {
+            if (!log.heldFiles.restorer().missing().isEmpty()) {
+                Tail.requirePresent(directory); // if it could not be restored, an empty file must not hide that
+            }
+            log.heldFiles.holdLog(directory.logFile());
+            disk.segmentFiles().holdIn(log.heldFiles);
             log.unfolded.open(directory, options, toleratesDamage);
+            log.heldFiles.hold(directory.tailFile(0));
+            log.heldFiles.hold(directory.tailFile(1));
+            log.heldFiles.remember(directory.tailBootFile());
             log.recovered = log.recover();
             log.mark(log.recovered.decided());
             return log;
@@ -403,5 +415,9 @@ public final class LmdbLog implements MemberLog {
     public void close() {
         unfolded.close();
         disk.close();
+        if (!closed) { // another instance may have opened the files since
+            closed = true;
+            heldFiles.restoreAndRelease(file -> file.equals(directory.logFile()) || file.getFileName().toString().startsWith("tail."));
+        }
     }
 }

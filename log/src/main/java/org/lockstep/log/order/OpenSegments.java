@@ -96,7 +96,9 @@ final class OpenSegments implements AutoCloseable {
 
     private TailFile openFile(Path path, long ofGeneration) throws IOException {
         long id = directory.shortDiskId() + ofGeneration;
-        return TailFile.segment(path, medium.open(path), id, buffer, disk.reuseRule());
+        TailFile file = TailFile.segment(path, medium.open(path), id, buffer, disk.reuseRule());
+        directory.heldFiles().hold(path);
+        return file;
     }
 
     boolean isEmpty() {

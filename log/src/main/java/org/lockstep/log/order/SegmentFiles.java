@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
+import org.lockstep.files.HeldFiles;
 import org.lockstep.files.LmdbEnv;
 
 /**
@@ -38,6 +39,7 @@ final class SegmentFiles {
 
     private final AtomicLong checkpoints = new AtomicLong();
     private volatile boolean hasIdleFiles;
+    private volatile HeldFiles heldFiles = HeldFiles.none();
 
     private record Free(int number, long sinceCheckpoint) {}
 
@@ -56,7 +58,13 @@ final class SegmentFiles {
 
     /** Any thread; see {@link SlotReference#resolve}. */
     Slot resolve(Slot slot) {
-        return SlotReference.resolve(directory, slot);
+        return SlotReference.resolve(directory, slot, heldFiles);
+    }
+
+    /** Keeps the files readable and restorable from now on, even if another program deletes them. */
+    void holdIn(HeldFiles files) {
+        heldFiles = files;
+        existing.stream().forEach(number -> files.hold(path(number)));
     }
 
     /** Verifies a slot that opening the log has found, and keeps its file. */
@@ -136,7 +144,7 @@ final class SegmentFiles {
             return false;
         }
         try {
-            Files.deleteIfExists(path(oldest.number));
+            heldFiles.delete(path(oldest.number));
         } catch (IOException e) {
             throw LmdbEnv.failed(path(oldest.number), "delete", e);
         }

@@ -14,6 +14,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.files.Damage;
 import org.lockstep.files.DirectoryFormat;
+import org.lockstep.files.HeldFiles;
 import org.lockstep.files.LmdbEnv;
 
 /**
@@ -55,6 +56,11 @@ record SlotReference(int segment, int offset, int payloadBytes, int checksum) {
      * @throws LogDamagedException if the segment does not have it
      */
     static Slot resolve(Path logDirectory, Slot slot) {
+        return resolve(logDirectory, slot, HeldFiles.none());
+    }
+
+    /** As {@link #resolve(Path, Slot)}, but a segment that was deleted is read from {@code heldFiles}. */
+    static Slot resolve(Path logDirectory, Slot slot, HeldFiles heldFiles) {
         SlotReference reference = of(slot);
         if (reference == null) {
             return slot;
@@ -65,12 +71,12 @@ record SlotReference(int segment, int offset, int payloadBytes, int checksum) {
             throw DirectoryFormat.otherVersion(
                     file, "the reference to slot " + slot.position() + " has format " + version);
         }
-        return new Slot(slot.position(), reference.read(file, slot.position()));
+        return new Slot(slot.position(), reference.read(file, slot.position(), heldFiles));
     }
 
-    private byte[] read(Path file, Position position) {
-        try (FileChannel channel = FileChannel.open(file)) {
-            byte[] payload = TailFile.readSinglePayload(channel, offset, payloadBytes, checksum);
+    private byte[] read(Path file, Position position, HeldFiles heldFiles) {
+        try {
+            byte[] payload = readPayload(file, heldFiles);
             if (payload == null) {
                 throw Damage.ofLog(file, "slot " + position + " at byte " + offset + " is corrupt or cut off");
             }
@@ -79,6 +85,18 @@ record SlotReference(int segment, int offset, int payloadBytes, int checksum) {
             throw Damage.ofLog(file, "it is missing, and held slot " + position);
         } catch (IOException e) {
             throw LmdbEnv.failed(file, "read", e);
+        }
+    }
+
+    private byte @Nullable [] readPayload(Path file, HeldFiles heldFiles) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            return TailFile.readSinglePayload(channel, offset, payloadBytes, checksum);
+        } catch (NoSuchFileException e) {
+            FileChannel held = heldFiles.channelOf(file);
+            if (held == null) {
+                throw e;
+            }
+            return TailFile.readSinglePayload(held, offset, payloadBytes, checksum);
         }
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.OptionalInt;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DirectoryFormat;
+import org.lockstep.files.DirectoryLock;
 import org.lockstep.files.DurableFiles;
 
 /**
@@ -16,10 +17,12 @@ import org.lockstep.files.DurableFiles;
  */
 @NullMarked
 public final class DirectoryOwner {
+    private final Path dataDir;
     private final Path serverIdFile;
     private final Path joinedMark;
 
     public DirectoryOwner(Path dataDir) {
+        this.dataDir = dataDir;
         Path directory = dataDir.resolve(DirectoryFormat.NAME);
         serverIdFile = directory.resolve("SERVER-ID");
         joinedMark = directory.resolve("JOINED-AN-ENSEMBLE");
@@ -54,8 +57,8 @@ public final class DirectoryOwner {
     public void setJoined(boolean joined) throws IOException {
         if (joined) {
             DurableFiles.write(joinedMark, "this server joined an ensemble that its zoo.cfg did not list\n");
-        } else {
-            Files.deleteIfExists(joinedMark);
+        } else if (Files.exists(dataDir)) {
+            DirectoryLock.heldFilesIn(dataDir).delete(dataDir.toRealPath().resolve(dataDir.relativize(joinedMark)));
         }
     }
 }

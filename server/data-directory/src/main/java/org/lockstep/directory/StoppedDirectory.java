@@ -3,32 +3,49 @@ package org.lockstep.directory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataDirectoryException.Kind;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DirectoryLock;
 import org.lockstep.files.FeatureLevelMark;
+import org.lockstep.files.HeldFiles;
+import org.lockstep.files.LogLink;
+import org.lockstep.files.SetAside;
 import org.lockstep.store.StateFiles;
+import org.lockstep.store.lsm.TableFiles;
 
 /**
- * Locks the directories of a stopped server for an offline tool. Unlike {@link DataDirectory}, it neither creates nor
- * repairs anything, and accepts missing files.
+ * Locks the directories of a stopped server for an offline tool. Unlike {@link DataDirectory}, it accepts missing
+ * files, and repairs nothing except the name of a deleted log ({@link LogLink}).
  */
 @NullMarked
 public final class StoppedDirectory implements AutoCloseable {
     private final DirectoryLock lock;
+    private final Path statePath;
+    /** Where the log is if it is not beside the state. */
+    private final Path separateLogPath;
 
     /** A log and a state in any two places. */
     private record Located(String diskId, String bootId, Path path, Path logPath, Path stateFile, int featureLevel)
-            implements DataFiles {}
+            implements DataFiles {
+        @Override
+        public HeldFiles heldFiles() {
+            return HeldFiles.none();
+        }
+    }
 
-    private StoppedDirectory(DirectoryLock lock) {
+    private StoppedDirectory(DirectoryLock lock, Path statePath, Path separateLogPath) {
         this.lock = lock;
+        this.statePath = statePath;
+        this.separateLogPath = separateLogPath;
     }
 
     /**
@@ -38,7 +55,11 @@ public final class StoppedDirectory implements AutoCloseable {
      */
     public static StoppedDirectory lock(Path dataDir, Path dataLogDir) throws IOException {
         try {
-            return new StoppedDirectory(new DirectoryLock(dataDir, dataLogDir));
+            DirectoryLock lock = new DirectoryLock(dataDir, dataLogDir);
+            return new StoppedDirectory(
+                    lock,
+                    lock.dataDir().resolve(DirectoryFormat.NAME),
+                    lock.dataLogDir().resolve(DirectoryFormat.NAME));
         } catch (DataDirectoryException e) {
             if (e.kind() != Kind.IN_USE) {
                 throw e;
@@ -47,6 +68,38 @@ public final class StoppedDirectory implements AutoCloseable {
             throw new DataDirectoryException(
                     Kind.IN_USE, message.replaceFirst(", or set \\w+ to another directory$", ""), e);
         }
+    }
+
+    /** The whole directories that the server has quarantined as damaged, newest first. They share this one's lock. */
+    public List<StoppedDirectory> quarantined() throws IOException {
+        List<StoppedDirectory> found = new ArrayList<>();
+        for (Path state : quarantinedIn(dataDir())) {
+            Path log = dataLogDir().equals(dataDir()) ? state : logOf(state);
+            LogLink.restoreAtStart(log.resolve(DataFiles.LOG_FILE)); // an older release knows nothing of the link
+            found.add(new StoppedDirectory(lock, state, log));
+        }
+        return found;
+    }
+
+    private static List<Path> quarantinedIn(Path root) throws IOException {
+        try (Stream<Path> folders = Files.list(root)) {
+            return folders.filter(folder -> folder.getFileName().toString().startsWith(SetAside.DAMAGED))
+                    .sorted(Comparator.reverseOrder())
+                    .map(folder -> folder.resolve(DirectoryFormat.NAME))
+                    .filter(Files::isDirectory)
+                    .toList();
+        }
+    }
+
+    /** The two halves are quarantined one after the other, so the times in their names may differ. */
+    private Path logOf(Path quarantinedState) throws IOException {
+        String diskId = readableDiskId(quarantinedState);
+        for (Path log : quarantinedIn(dataLogDir())) {
+            if (diskId != null && diskId.equals(readableDiskId(log))) {
+                return log;
+            }
+        }
+        return dataLogDir().resolve(dataDir().relativize(quarantinedState));
     }
 
     public Path dataDir() {
@@ -60,7 +113,7 @@ public final class StoppedDirectory implements AutoCloseable {
 
     /** The directory that holds the state. */
     public Path statePath() {
-        return dataDir().resolve(DirectoryFormat.NAME);
+        return statePath;
     }
 
     /**
@@ -78,7 +131,7 @@ public final class StoppedDirectory implements AutoCloseable {
                     "the log is not in " + statePath() + ", because it was created with dataLogDir: name that"
                             + " directory, or an empty one if the log is lost");
         }
-        return dataLogDir().resolve(DirectoryFormat.NAME);
+        return separateLogPath;
     }
 
     /**
@@ -90,12 +143,14 @@ public final class StoppedDirectory implements AutoCloseable {
         DirectoryReplacement.refuseUnfinished(dataDir());
         DirectoryFormat.refuseOthers(dataDir());
         requireOwnLog();
-        return DirectoryFormat.read(statePath());
+        Path manifest = statePath().resolve(DataFiles.MANIFEST_FILE);
+        boolean hasLostFormat = Files.notExists(statePath().resolve("FORMAT")) && Files.exists(manifest);
+        return hasLostFormat ? TableFiles.diskIdIn(manifest) : DirectoryFormat.read(statePath());
     }
 
     /** Refuses a dataLogDir that belongs to another data directory. */
     public void requireOwnLog() throws IOException {
-        Path log = dataLogDir().resolve(DirectoryFormat.NAME);
+        Path log = separateLogPath;
         String logDisk = readableDiskId(log);
         String stateDisk = readableDiskId(statePath());
         if (logDisk != null && stateDisk != null && !logDisk.equals(stateDisk)) {
@@ -125,8 +180,13 @@ public final class StoppedDirectory implements AutoCloseable {
 
     /** Describes a state file of this directory. Scratch files go to {@code scratch}. */
     public DataFiles state(String fileName, Path scratch, String bootId) throws IOException {
-        return new Located(
-                diskId(), bootId, scratch, scratch, statePath().resolve(fileName), FeatureLevelMark.read(dataDir()));
+        return new Located(diskId(), bootId, scratch, scratch, statePath().resolve(fileName), featureLevel());
+    }
+
+    /** A quarantine removes the marks, but tables show the least level that there was. */
+    private int featureLevel() {
+        boolean hasTables = Files.exists(statePath().resolve(DataFiles.MANIFEST_FILE));
+        return Math.max(FeatureLevelMark.read(dataDir()), hasTables ? SharedSettings.LEVEL_TABLES : 0);
     }
 
     /** Copies the log and the write-ahead files to {@code scratch}, because opening them changes them. */
@@ -156,6 +216,7 @@ public final class StoppedDirectory implements AutoCloseable {
         }
         try (Stream<Path> files = Files.list(logPath())) {
             return files.filter(file -> file.getFileName().toString().matches("log\\.mdb|tail\\..*"))
+                    .filter(file -> !LogLink.is(file))
                     .toList();
         }
     }

@@ -3,6 +3,7 @@ package org.lockstep.server;
 import java.io.File;
 import java.nio.file.Files;
 import org.lockstep.directory.DataDirectory;
+import org.lockstep.files.LogLink;
 
 /**
  * What lay in the directories of a server when they were counted.
@@ -27,7 +28,7 @@ record DirectorySizes(long stateBytes, long logBytes, long setAsideCount) {
         long bytes = 0;
         for (File file : files) {
             if (file.isFile()) {
-                bytes += file.length();
+                bytes += LogLink.is(file.toPath()) ? 0 : file.length();
             } else if (!Files.isSymbolicLink(file.toPath())) {
                 bytes += bytesIn(file);
             }

@@ -38,6 +38,8 @@ final class ServerPlatform implements Platform {
     private final Credentials credentials;
     private final MainThread main;
     private final SecureRandom random = new SecureRandom();
+    private final FileWatch.RecentDeletions deletions;
+    private Runnable reopen = () -> {};
     private volatile @Nullable LmdbStorage storage;
     private volatile @Nullable PeerPort peerPort;
     private volatile @Nullable ClientService clients;
@@ -50,6 +52,7 @@ final class ServerPlatform implements Platform {
         this.config = host.config();
         this.closer = closer;
         this.isFirstOpening = isFirstOpening;
+        this.deletions = isFirstOpening ? new FileWatch.RecentDeletions() : host.platform().deletions;
         if (!config.dataDirAutocreate() && !Files.isDirectory(config.dataDir())) {
             throw new StartException(
                     ExitCode.UNABLE_TO_ACCESS_DATADIR,
@@ -126,6 +129,11 @@ final class ServerPlatform implements Platform {
     }
 
     @Override
+    public void setReopener(Runnable reopener) {
+        reopen = reopener;
+    }
+
+    @Override
     public OwnerRecord owner() {
         return new OwnerFiles(config.dataDir());
     }
@@ -191,6 +199,7 @@ final class ServerPlatform implements Platform {
         if (isFirstOpening) {
             new LeftoverZooKeeperFiles(config).rememberAndWarn();
         }
+        closer.add(new FileWatch(storage().directory(), state.store(), deletions, reopen, metrics()));
     }
 
     @Override

@@ -27,6 +27,7 @@ public final class Node {
     private final Closer closer = new Closer();
     private @Nullable Platform platform;
     private boolean closed;
+    private volatile boolean reopenPending;
     private volatile int reopenCount;
     private volatile EnsembleConfig ensemble;
     /** The disk knows nothing of a view without this server, so that is carried over to the next opening. */
@@ -63,6 +64,7 @@ public final class Node {
     private void open(CarryOver carried) {
         Platform opened = host.open(closer);
         platform = opened;
+        opened.setReopener(() -> restartLater(opened));
         NodeOptions options = host.options();
         Storage storage = opened.openStorage(ServerMembership.hasPeers(ensemble, options.configured(), opened.owner()));
         if (outvoted) {
@@ -89,18 +91,35 @@ public final class Node {
     private void reopenLater(@Nullable ViewRecord decided, CarryOver carried, boolean isOutvoted) {
         lastDecided = isOutvoted ? null : decided;
         outvoted = isOutvoted;
+        reopenPending = true;
+        runLater(() -> {
+            reopenPending = false;
+            reopen(carried, false);
+        });
+    }
+
+    /** Does nothing if that opening ends for another reason first. */
+    private void restartLater(Platform requester) {
+        runLater(() -> {
+            if (platform == requester && !reopenPending) {
+                reopen(CarryOver.NONE, true);
+            }
+        });
+    }
+
+    private void runLater(Runnable reopening) {
         host.runExclusively(() -> {
             try {
-                reopen(carried);
+                reopening.run();
             } catch (RuntimeException e) {
                 host.onFatal("the server could not be reopened", e);
             }
         });
     }
 
-    private void reopen(CarryOver carried) {
+    private void reopen(CarryOver carried, boolean planned) {
         if (!closed) {
-            closeOpening(false);
+            closeOpening(planned);
             reopenCount++;
             openRepaired(carried);
         }

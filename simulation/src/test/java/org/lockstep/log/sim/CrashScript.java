@@ -121,7 +121,19 @@ enum CrashScript {
                 beginMigration(server);
                 run.crashAtAnyPoint();
                 server.state().mergeAll();
-            }));
+            })),
+    LOG_DELETED_WHILE_STOPPED(run -> {
+        run.process(server -> {});
+        run.losePower(Loss.EVERYTHING);
+        run.deleteFiles("log*");
+        run.process(CrashScript::storeFirstState);
+        run.deleteFiles("log*");
+        run.crashDuringTheStart();
+        run.losePower(Loss.EVERYTHING);
+        run.deleteFiles("log*");
+    }),
+    FILES_DELETED_WHILE_RUNNING(CrashScript::deleteFilesInUse),
+    LMDB_FILES_DELETED_WHILE_RUNNING(oldEngine(), CrashScript::deleteFilesInUse);
 
     interface Steps {
         void run(ScriptRun run) throws IOException;
@@ -163,6 +175,18 @@ enum CrashScript {
         server.installView();
         write(server, 1, 10_000);
         server.fold();
+    }
+
+    private static void deleteFilesInUse(ScriptRun run) throws IOException {
+        run.process(server -> {
+            openSegments(server);
+            checkpoint(server, 2, 300_000);
+            write(server, 2, 10_000);
+            write(server, 10, 100);
+            run.deleteFiles("{log,tail,state}.*");
+            server.close();
+        });
+        run.losePower(Loss.EVERYTHING);
     }
 
     private static void createFirstState(ScriptRun run) throws IOException {

@@ -81,6 +81,13 @@ public final class FileCalls {
         return to;
     }
 
+    public static Path createLink(Path link, Path existing) throws IOException {
+        crashPoint();
+        disk.createLink(link, existing);
+        crashPoint();
+        return link;
+    }
+
     public static boolean deleteIfExists(Path file) throws IOException {
         if (!Files.exists(file)) {
             return false;

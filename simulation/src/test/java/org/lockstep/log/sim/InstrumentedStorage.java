@@ -31,6 +31,7 @@ final class InstrumentedStorage extends ClassLoader {
             CHANNEL + ".force",
             CHANNEL + ".truncate",
             FILES + ".move",
+            FILES + ".createLink",
             FILES + ".deleteIfExists",
             "java/io/File.getUsableSpace",
             "org/lockstep/files/DataFiles.ioBudget",

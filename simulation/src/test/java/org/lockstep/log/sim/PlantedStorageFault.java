@@ -150,7 +150,20 @@ enum PlantedStorageFault {
             edit(
                     "store/lsm/TableStore",
                     "versions.publish(directory.manifestFile())",
-                    "{ TableFiles.deleteLmdbState(directory); versions.publish(directory.manifestFile()); }"));
+                    "{ TableFiles.deleteLmdbState(directory); versions.publish(directory.manifestFile()); }")),
+    LOG_LINKED_WITHOUT_A_DIRECTORY_FSYNC(
+            CrashScript.LOG_DELETED_WHILE_STOPPED,
+            "log.mdb is damaged.*missing",
+            edit(
+                    "files/LogLink",
+                    "DurableFiles.syncDirectory(logFile.resolveSibling(\"\"));\n        return link;",
+                    "return link;")),
+    RESTORED_FILE_NOT_FSYNCED(
+            CrashScript.FILES_DELETED_WHILE_RUNNING, "is damaged", edit("files/FileRestorer", "out.force(true);", "")),
+    OUTDATED_MANIFEST_RESTORED(
+            CrashScript.FILES_DELETED_WHILE_RUNNING,
+            "the state is at",
+            edit("store/lsm/Versions", "stored = next;", ""));
 
     /** Null for a bug that the random seeds must find. */
     final CrashScript script;

@@ -56,6 +56,17 @@ public final class ScriptRun implements Consumer<String> {
         machine.loseUnsynced(loss, true);
     }
 
+    /** Starts a process, and kills it at any point of its start. */
+    void crashDuringTheStart() throws IOException {
+        machine.scheduler.reset(Long.MAX_VALUE, false);
+        crashAtAnyPoint();
+        machine.runProcess(server -> machine.scheduler.crashAt(0));
+    }
+
+    void deleteFiles(String glob) {
+        machine.deleteFiles(glob);
+    }
+
     /** Lets another thread interrupt these steps once, at any point. */
     void interleave(Runnable steps, Runnable otherThread) {
         atAnyPoint(otherThread);

@@ -1,6 +1,8 @@
 package org.lockstep.log.sim;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
@@ -9,6 +11,7 @@ import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DiskSpace;
 
 /** A data directory on a {@link VolatileDisk}, on which one process after another recovers, works and crashes. */
@@ -56,6 +59,17 @@ final class StorageMachine {
         disk.loseUnsynced(loss);
         history.log.losePower();
         boots += reboots ? 1 : 0;
+    }
+
+    /** Deletes the files whose names match {@code glob}, as a cleanup job does. */
+    void deleteFiles(String glob) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(dataDir.resolve(DirectoryFormat.NAME), glob)) {
+            for (Path file : files) {
+                disk.deleteDurably(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     long recoveries() {

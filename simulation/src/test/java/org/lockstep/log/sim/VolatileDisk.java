@@ -180,6 +180,17 @@ final class VolatileDisk {
         }));
     }
 
+    /** Only for LMDB's files, whose content a power loss never changes here. */
+    void createLink(Path link, Path existing) throws IOException {
+        Files.createLink(link, existing);
+        directoryChanges.add(new DirectoryChange(null, link, () -> Files.delete(link)));
+    }
+
+    /** Another program deletes a file, and that reaches the disk before anything else does. */
+    void deleteDurably(Path path) throws IOException {
+        remove(path);
+    }
+
     void delete(Path path) throws IOException {
         directoryChanges.add(new DirectoryChange(path, null, remove(path)));
     }

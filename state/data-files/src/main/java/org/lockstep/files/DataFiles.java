@@ -84,6 +84,11 @@ public interface DataFiles {
         return new IoBudget();
     }
 
+    /** Keeps this directory's files restorable, if this process has locked it. */
+    default HeldFiles heldFiles() {
+        return DirectoryLock.heldFilesIn(path().getParent());
+    }
+
     /** What to throw when {@code doing} has failed here. */
     default DataDirectoryException unusable(String doing, IOException e) {
         return DataDirectoryException.unusable("dataDir", path().getParent(), doing, e);

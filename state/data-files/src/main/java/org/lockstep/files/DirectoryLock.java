@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,19 +23,82 @@ public final class DirectoryLock implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryLock.class);
     /** Held by this process: opening the lock file again and closing it would drop the process's lock. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+    /** By dataDir. */
+    private static final Map<Path, DirectoryLock> LOCKS = new ConcurrentHashMap<>();
 
     private final Map<Path, FileChannel> channels = new HashMap<>();
     private final Path dataDir;
     private final Path dataLogDir;
+    private final HeldFiles heldFiles;
 
-    /** Makes the directories that are missing, and locks them. They may be the same one, also under two names. */
+    /**
+     * Makes the directories that are missing, and locks them. They may be the same one, also under two names. A log that
+     * was deleted while nobody had the lock gets its name back ({@link LogLink}).
+     */
     public DirectoryLock(Path dataDir, Path dataLogDir) {
         try {
             this.dataDir = take("dataDir", dataDir);
             this.dataLogDir = take("dataLogDir", dataLogDir);
+            heldFiles = new HeldFiles(List.of(this.dataDir, this.dataLogDir));
+            restoreLog("dataDir", this.dataDir, heldFiles);
+            restoreLog("dataLogDir", this.dataLogDir, heldFiles);
+            LOCKS.put(this.dataDir, this);
         } catch (RuntimeException e) {
             close();
             throw e;
+        }
+    }
+
+    private static void restoreLog(String key, Path directory, HeldFiles files) {
+        Path data = directory.resolve(DirectoryFormat.NAME);
+        Path log = data.resolve(DataFiles.LOG_FILE);
+        try {
+            if (LogLink.restoreAtStart(log)) {
+                files.restorer().noteDeleted(log);
+                files.restorer().noteRestored(log);
+                files.restorer().log();
+            }
+        } catch (IOException e) {
+            throw DataDirectoryException.unusable(key, directory, "cannot restore the deleted " + log, e);
+        }
+    }
+
+    /** The files that this process holds in {@code dataDir} and its dataLogDir; none unless it has locked them. */
+    public static HeldFiles heldFilesIn(Path dataDir) {
+        DirectoryLock lock = find(dataDir);
+        return lock == null ? HeldFiles.none() : lock.heldFiles;
+    }
+
+    private static DirectoryLock find(Path dataDir) {
+        try {
+            return dataDir == null ? null : LOCKS.get(LOCKS.containsKey(dataDir) ? dataDir : dataDir.toRealPath());
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /** Takes this process's locks on {@code dataDir} and its dataLogDir again, if their files were deleted. */
+    public static void restoreDeleted(Path dataDir) {
+        DirectoryLock lock = find(dataDir);
+        if (lock != null) {
+            lock.restoreDeleted();
+        }
+    }
+
+    private synchronized void restoreDeleted() {
+        for (Path directory : List.copyOf(channels.keySet())) {
+            Path file = directory.resolve(FILE_NAME);
+            if (Files.notExists(file)) {
+                heldFiles.restorer().restore(file, () -> relock(directory));
+            }
+        }
+    }
+
+    private void relock(Path directory) throws IOException {
+        try {
+            release(channels.put(directory, lock(directory.equals(dataDir) ? "dataDir" : "dataLogDir", directory)), directory);
+        } catch (DataDirectoryException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -112,8 +176,15 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        channels.forEach((directory, channel) -> release(channel, directory));
-        HELD.removeAll(channels.keySet());
+    public synchronized void close() {
+        try {
+            if (LOCKS.values().remove(this)) {
+                heldFiles.restoreAndRelease(file -> true);
+            }
+        } finally {
+            channels.forEach((directory, channel) -> release(channel, directory));
+            HELD.removeAll(channels.keySet());
+            channels.clear();
+        }
     }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DiskSpace;
+import org.lockstep.files.HeldFiles;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.metrics.Meters;
 import org.lockstep.state.Checkpoint;
@@ -44,6 +45,7 @@ public final class StateStore implements Store {
     private static final long MAX_TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final DataFiles directory;
+    private final HeldFiles heldFiles;
     private final Supplier<Store> opener;
     private final TableLimits limits;
     private final LongSupplier nanoTime;
@@ -78,12 +80,14 @@ public final class StateStore implements Store {
             LongSupplier nanoTime,
             MetricRegistry registry) {
         this.directory = directory;
+        this.heldFiles = directory.heldFiles();
         this.opener = opener;
         this.limits = limits;
         this.nanoTime = nanoTime;
         deferred = StateFiles.isDeferred(directory);
         current = deferred ? TableStore.blank(directory, limits, nanoTime) : opener.get();
         migration = migrationFrom(current);
+        holdStateFile();
         checkpointTime = Meters.timer(registry, "state.checkpoint");
         checkpointNodes = Meters.histogram(registry, "state.checkpoint.nodes");
         Meters.gauge(registry, "state.used.bytes", this::usedBytes);
@@ -122,7 +126,23 @@ public final class StateStore implements Store {
             current = next;
             migration = migrationFrom(next);
         }
+        holdStateFile();
         next.setDiskSpace(diskSpace);
+    }
+
+    private void holdStateFile() {
+        if (current instanceof LmdbState) {
+            heldFiles.hold(directory.stateFile());
+        } else {
+            heldFiles.release(directory.stateFile());
+        }
+    }
+
+    /** Writes back deleted tables. A deleted {@code state.mdb} must wait for {@link #close}. Any thread. */
+    public void restoreDeletedTables() {
+        if (current instanceof TableStore tables) {
+            tables.restoreDeleted(heldFiles.restorer());
+        }
     }
 
     private long ofTables(ToLongFunction<TableStore> figure) {
@@ -394,6 +414,15 @@ public final class StateStore implements Store {
         return current.maxChanges(rewrittenZnodes);
     }
 
+    private void closeCurrent() {
+        try (Store closing = current) {
+            if (closing instanceof TableStore tables) {
+                tables.restoreDeleted(heldFiles.restorer());
+            }
+        }
+        heldFiles.restoreAndRelease(directory.stateFile()::equals);
+    }
+
     @Override
     public void close() {
         Store old = replaced;
@@ -401,7 +430,7 @@ public final class StateStore implements Store {
         replaced = null;
         try (old;
                 pending) {
-            current.close();
+            closeCurrent();
         } finally {
             directory.stateClosed();
         }

@@ -75,6 +75,10 @@ final class StatText {
         if (server.isDiskLow()) {
             text.append("Disk: nearly full, here or at another server; what adds to the data is refused\n");
         }
+        long missingFiles = MissingFiles.count(server);
+        if (missingFiles > 0) {
+            text.append(MissingFiles.FIELD).append(": ").append(missingFiles).append('\n');
+        }
         if (Math.abs(server.clockSkewMillis()) >= SkewLog.WRONG_MILLIS) {
             text.append("Clock: ").append(SkewLog.describe(server.clockSkewMillis())).append('\n');
         }

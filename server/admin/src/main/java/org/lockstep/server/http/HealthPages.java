@@ -91,7 +91,8 @@ final class HealthPages {
             return null;
         }
         EnsembleConfig config = server.config().ensemble();
-        return RestartAdvice.beforeStop(server.ensemble(), config.voterIds().size(), config.minView()).withNote(server.pendingList());
+        return RestartAdvice.beforeStop(server.ensemble(), config.voterIds().size(), config.minView()).unlessFilesAreMissing(server)
+                .withNote(server.pendingList());
     }
 
     private static Answer stoppable(RestartAdvice advice) {

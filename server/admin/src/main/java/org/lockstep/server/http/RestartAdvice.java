@@ -5,6 +5,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.server.admin.EnsembleStatus;
+import org.lockstep.server.admin.MissingFiles;
+import org.lockstep.server.admin.ServerFacts;
 
 /**
  * Whether a server may be restarted now, as far as it knows itself.
@@ -74,6 +76,11 @@ public record RestartAdvice(Answer answer, String why) {
         boolean needsStandby = advice.answer() == Answer.YES && status.members().size() <= minView;
         return !needsStandby ? advice
                 : new RestartAdvice(Answer.YES, advice.why() + " A standby would take its place, which may slow writes down.");
+    }
+
+    /** The same answer, unless {@code server} has files to restore first. */
+    RestartAdvice unlessFilesAreMissing(ServerFacts server) {
+        return MissingFiles.count(server) == 0 ? this : new RestartAdvice(Answer.NO, MissingFiles.warning("This server"));
     }
 
     /** The same answer with more sentences, if {@code note} has any. */

@@ -10,8 +10,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.lockstep.metrics.Meters;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.FakeServer;
+import org.lockstep.server.admin.MissingFiles;
 import org.lockstep.server.admin.ServerFacts;
 
 class HealthPagesTest {
@@ -70,6 +72,14 @@ class HealthPagesTest {
         Answer answer = pages.answer(new Query("GET", "/health/stoppable", Map.of(), null, null, null));
         assertEquals(200, answer.status());
         assertTrue(new String(answer.body(), StandardCharsets.UTF_8).contains(server.pendingList));
+    }
+
+    @Test
+    void aServerWithMissingFilesMustNotBeStopped() {
+        server = new FakeServer();
+        assertEquals(200, status("/health/stoppable"));
+        Meters.gauge(server.metrics(), MissingFiles.GAUGE, () -> 1L);
+        assertEquals(409, status("/health/stoppable"));
     }
 
     @Test

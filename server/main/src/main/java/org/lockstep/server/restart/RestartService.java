@@ -8,6 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.replica.Replica;
+import org.lockstep.server.admin.MissingFiles;
 import org.lockstep.server.admin.ServerFacts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,13 +60,12 @@ public final class RestartService implements AutoCloseable {
     private boolean step() {
         try {
             long requestId = files.poll(System.nanoTime());
-            RestartAnswer answer = loop.call(
-                    server -> turns.check(requestId, server.config().ensemble()).withNote(server.pendingList()));
+            RestartAnswer answer = loop.call(server -> answer(server, requestId));
             if (answer != null && requestId != RestartTurns.NO_REQUEST) {
                 files.answer(requestId, answer);
             }
             failing = false;
-            return answer != null && turns.isIdle();
+            return answer != null && turns.isIdle() && requestId == RestartTurns.NO_REQUEST;
         } catch (IOException e) {
             if (!failing) {
                 LOG.warn("Cannot answer zkServer.sh restart --when-safe: {}", e.toString());
@@ -73,6 +73,14 @@ public final class RestartService implements AutoCloseable {
             failing = true;
             return false;
         }
+    }
+
+    private RestartAnswer answer(ServerFacts server, long requestId) {
+        if (MissingFiles.count(server) > 0) {
+            turns.check(RestartTurns.NO_REQUEST, server.config().ensemble()); // returns a turn that it holds
+            return RestartAnswer.waiting(MissingFiles.warning("This server"));
+        }
+        return turns.check(requestId, server.config().ensemble()).withNote(server.pendingList());
     }
 
     @Override

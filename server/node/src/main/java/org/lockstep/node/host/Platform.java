@@ -26,6 +26,9 @@ public interface Platform {
 
     ReplicaOptions replicaOptions(int slotBytesMax);
 
+    /** @param reopen closes this opening as a planned stop does, and begins another. Any thread; returns at once */
+    default void setReopener(Runnable reopen) {}
+
     /** Can be read before the storage is open. */
     OwnerRecord owner();
 

@@ -53,6 +53,11 @@ record Manifest(
 
     /** Replaces {@code file} atomically and durably. The version's files must be fsynced. */
     static void write(Path file, String diskId, TableNames names, long nextNumber, Version version) throws IOException {
+        DurableFiles.syncDirectory(names.directory()); // the names of new files
+        DurableFiles.write(file, encode(diskId, names, nextNumber, version));
+    }
+
+    static byte[] encode(String diskId, TableNames names, long nextNumber, Version version) {
         JuteWriter out = new JuteWriter().writeLong(MAGIC).writeInt(FORMAT).writeString(diskId);
         out.writeInt(names.generation()).writeLong(nextNumber);
         out.writeBuffer(version.mark()).writeBuffer(version.contentDigest()).writeLong(version.entries());
@@ -74,8 +79,7 @@ record Manifest(
             out.writeInt(each.file().checksum()).writeLong(each.liveBytes());
         }
         out.writeInt(Checksums.of(out.array(), 0, out.length()));
-        DurableFiles.syncDirectory(names.directory()); // the names of new files
-        DurableFiles.write(file, out.toByteArray());
+        return out.toByteArray();
     }
 
     private static void write(JuteWriter out, Table.Id id) {
@@ -167,7 +171,7 @@ record Manifest(
                 openRuns.add(new Version.Run(open(run.table()), run.sequence(), run.addedBytes(), run.deletedBytes()));
             }
             for (Version.Values each : values) {
-                each.file().requirePresent();
+                each.file().open();
                 byNumber.put(each.file().number(), each);
             }
         } catch (RuntimeException e) {

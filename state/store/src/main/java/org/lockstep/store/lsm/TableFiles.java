@@ -50,6 +50,11 @@ public final class TableFiles {
         return files;
     }
 
+    /** The disk id in {@code manifest}. */
+    public static String diskIdIn(Path manifest) {
+        return Manifest.read(manifest).diskId();
+    }
+
     /** Empty if the manifest is missing or damaged. */
     private static Set<Path> listedIn(Path manifest) {
         try {

@@ -14,6 +14,7 @@ import org.lockstep.files.Damage;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DiskSpace;
+import org.lockstep.files.FileRestorer;
 import org.lockstep.files.FreeBytes;
 import org.lockstep.files.IoBudget;
 import org.lockstep.files.LmdbEnv;
@@ -249,6 +250,11 @@ public final class TableStore implements Store {
         } catch (DataDirectoryException | InternalError e) {
             throw report(e);
         }
+    }
+
+    /** Writes back the files that another program has deleted. Any thread. */
+    public void restoreDeleted(FileRestorer restorer) {
+        versions.restoreDeleted(restorer);
     }
 
     /** Makes a state from {@link #create}, which has been checked, the directory's own. */

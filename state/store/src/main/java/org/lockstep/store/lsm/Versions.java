@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.LogFailedException;
+import org.lockstep.files.FileRestorer;
 import org.lockstep.files.LmdbEnv;
 import org.lockstep.store.table.BlockSizes;
 import org.lockstep.store.table.Pacing;
@@ -37,6 +38,9 @@ final class Versions implements AutoCloseable {
     /** Windows cannot replace a file that is being read. */
     private final Object manifestLock = new Object();
 
+    /** Keeps {@link #close} from overlapping with {@link #restoreDeleted}. */
+    private final Object restoreLock = new Object();
+
     private final String diskId;
     private final TableNames names;
     private final TableLimits limits;
@@ -49,6 +53,10 @@ final class Versions implements AutoCloseable {
     /** Null while the state is being built: commits are not durable then. */
     private volatile @Nullable Path manifest;
 
+    /** What the manifest says. Guarded by {@link #manifestLock}. */
+    private Version stored = Version.EMPTY;
+
+    private long storedNextNumber;
     private volatile Version current;
     private volatile long usedBytes;
     private volatile BlockSizes blockSizes = BlockSizes.of(List.of());
@@ -113,6 +121,8 @@ final class Versions implements AutoCloseable {
         this.manifest = file;
         nextNumber = manifest.nextNumber();
         current = manifest.open();
+        stored = current;
+        storedNextNumber = nextNumber;
         files.addAll(current.files());
         usedBytes = bytesOf(files);
         blockSizes = BlockSizes.of(files);
@@ -181,10 +191,13 @@ final class Versions implements AutoCloseable {
      */
     void commit(Version next) {
         files.addAll(next.files());
+        next.values().values().forEach(values -> values.file().open());
         try {
             if (manifest != null) {
                 synchronized (manifestLock) {
                     Manifest.write(manifest, diskId, names, nextNumber, next);
+                    stored = next;
+                    storedNextNumber = nextNumber;
                 }
             }
             replace(next);
@@ -196,11 +209,49 @@ final class Versions implements AutoCloseable {
         }
     }
 
-    /** Throws if the stored manifest is damaged. Any thread. */
+    /** Throws if the stored manifest is damaged. A deleted one is left to {@link #restoreDeleted}. Any thread. */
     void verifyManifest() {
         synchronized (manifestLock) {
-            if (manifest != null) {
+            if (manifest != null && Files.exists(manifest)) {
                 Manifest.read(manifest);
+            }
+        }
+    }
+
+    /** Writes back the current files that another program has deleted. Any thread. */
+    void restoreDeleted(FileRestorer restorer) {
+        synchronized (restoreLock) {
+            Path file = manifest;
+            if (closed || file == null) {
+                return;
+            }
+            if (current.files().stream().anyMatch(each -> Files.notExists(each.path()))) {
+                restoreTables(restorer);
+            }
+            synchronized (manifestLock) {
+                // A first manifest may not have been written yet.
+                if (storedNextNumber > 0 && Files.notExists(file)) {
+                    restorer.restore(file, Manifest.encode(diskId, names, storedNextNumber, stored));
+                }
+            }
+        }
+    }
+
+    private void restoreTables(FileRestorer restorer) {
+        try (Pin pin = pin(() -> Long.MAX_VALUE, false)) {
+            pin.beginRead();
+            try {
+                for (StoredFile file : pin.version.files()) {
+                    if (Files.notExists(file.path())) {
+                        restorer.restore(file.path(), file.bytes(), (offset, into, length) -> {
+                            if (!file.readMapped(offset, into, length)) {
+                                throw new IOException("it is too large for a memory map");
+                            }
+                        });
+                    }
+                }
+            } finally {
+                pin.endRead();
             }
         }
     }
@@ -301,12 +352,14 @@ final class Versions implements AutoCloseable {
     /** Closes all files, and deletes those of a state that was never published. */
     @Override
     public void close() throws IOException {
-        synchronized (readLock) {
-            closed = true;
-            pins.forEach(Pin::close);
-            unclosedFiles.addAll(files);
-            files.clear();
-            closeUnpinnedFiles();
+        synchronized (restoreLock) {
+            synchronized (readLock) {
+                closed = true;
+                pins.forEach(Pin::close);
+                unclosedFiles.addAll(files);
+                files.clear();
+                closeUnpinnedFiles();
+            }
         }
         if (manifest == null) {
             deleteUncommitted();

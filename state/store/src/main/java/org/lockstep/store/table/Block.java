@@ -74,7 +74,7 @@ public final class Block {
             }
             int bytes = (int) (index.blockStart(next) - start);
             prepare(bytes);
-            FileInput.read(table.path(), start, data, bytes, pacing);
+            FileInput.read(table, start, data, bytes, pacing);
             filled(table, block, next);
         }
         goTo(table, block);

@@ -26,14 +26,29 @@ final class FileInput implements AutoCloseable {
     private final Path path;
 
     /** Unlike a channel, this is not closed by an interrupt. */
-    private final RandomAccessFile file;
+    private final @Nullable RandomAccessFile file;
 
-    FileInput(Path path) {
-        this.path = path;
+    private final StoredFile stored;
+
+    /** A file that another program has deleted is read from its memory map, until it is restored. */
+    FileInput(StoredFile stored) {
+        this.stored = stored;
+        this.path = stored.path();
+        this.file = open(stored);
+    }
+
+    private static @Nullable RandomAccessFile open(StoredFile stored) {
         try {
-            file = new RandomAccessFile(path.toFile(), "r");
+            return new RandomAccessFile(stored.path().toFile(), "r");
         } catch (FileNotFoundException e) {
-            throw cannotOpen(path, e);
+            if (Files.notExists(stored.path())) {
+                return null;
+            }
+        }
+        try { // it may have been restored just after the first attempt
+            return new RandomAccessFile(stored.path().toFile(), "r");
+        } catch (FileNotFoundException e) {
+            throw cannotOpen(stored.path(), e);
         }
     }
 
@@ -60,9 +75,9 @@ final class FileInput implements AutoCloseable {
      *
      * @param pacing null for a read that a client waits for
      */
-    static void read(Path path, long offset, byte[] into, int length, @Nullable Pacing pacing) {
+    static void read(StoredFile stored, long offset, byte[] into, int length, @Nullable Pacing pacing) {
         long nanos;
-        try (FileInput input = new FileInput(path)) {
+        try (FileInput input = new FileInput(stored)) {
             long start = System.nanoTime();
             input.read(offset, into, length);
             nanos = System.nanoTime() - start;
@@ -74,6 +89,12 @@ final class FileInput implements AutoCloseable {
 
     /** Fills the first {@code length} bytes of {@code into}. */
     void read(long offset, byte[] into, int length) {
+        if (file == null) {
+            if (!stored.readMapped(offset, into, length)) {
+                throw MetaPages.damaged(path, "it is missing");
+            }
+            return;
+        }
         try {
             file.seek(offset);
             for (int done = 0; done < length; done += MAX_READ_BYTES) {
@@ -89,7 +110,9 @@ final class FileInput implements AutoCloseable {
     @Override
     public void close() {
         try {
-            file.close();
+            if (file != null) {
+                file.close();
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -17,7 +17,7 @@ public record FileRange(StoredFile file, Mapping mapping, long start, long end) 
         long from = start / alignment * alignment;
         long to = Math.min(file.bytes(), (end + alignment - 1) / alignment * alignment);
         byte[] discarded = new byte[(int) Math.min(to - from, READ_BYTES)];
-        try (FileInput input = new FileInput(file.path())) {
+        try (FileInput input = new FileInput(file)) {
             for (long at = from; at < to; at += discarded.length) {
                 int length = (int) Math.min(to - at, discarded.length);
                 input.read(at, discarded, length);

@@ -11,6 +11,9 @@ public interface StoredFile extends AutoCloseable {
 
     long bytes();
 
+    /** Copies from the memory map, which outlives the file's name. Returns false if those bytes are not mapped. */
+    boolean readMapped(long offset, byte[] into, int length);
+
     /** Whether all that clients can read of the file is in the page cache. It takes up to 10 µs per MiB. */
     boolean isInMemory();
 

@@ -1,5 +1,6 @@
 package org.lockstep.store.table;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -33,14 +34,19 @@ public final class Table implements StoredFile {
         this.path = path;
         this.id = id;
         FileInput.requireSize(path, id.bytes());
-        index = TableIndex.decode(readIndex());
-        blockSizes = BlockSizes.of(index);
         mapping = new Mapping(path, id.bytes());
+        try {
+            index = TableIndex.decode(readIndex());
+        } catch (RuntimeException e) {
+            mapping.close();
+            throw e;
+        }
+        blockSizes = BlockSizes.of(index);
     }
 
     private byte[] readIndex() {
         byte[] bytes = new byte[id.indexBytes()];
-        FileInput.read(path, id.bytes() - bytes.length, bytes, bytes.length, null);
+        FileInput.read(this, id.bytes() - bytes.length, bytes, bytes.length, null);
         if (Checksums.of(bytes) != id.indexChecksum()) {
             throw MetaPages.damaged(path, "the checksum of its index is wrong");
         }
@@ -50,7 +56,7 @@ public final class Table implements StoredFile {
     /** Copies one block, which must then be {@linkplain #verifyBlock verified}. */
     void readBlock(int block, byte[] into) {
         if (!mapping.read(index.blockStart(block), into, index.blockBytes(block))) {
-            FileInput.read(path, index.blockStart(block), into, index.blockBytes(block), null);
+            FileInput.read(this, index.blockStart(block), into, index.blockBytes(block), null);
         }
     }
 
@@ -86,6 +92,11 @@ public final class Table implements StoredFile {
     }
 
     @Override
+    public boolean readMapped(long offset, byte[] into, int length) {
+        return mapping.read(offset, into, length);
+    }
+
+    @Override
     public boolean isInMemory() {
         return mapping.isInMemory(0, id.bytes() - id.indexBytes());
     }
@@ -110,7 +121,9 @@ public final class Table implements StoredFile {
             block.loadInSequence(this, next);
         }
         readIndex();
-        FileInput.requireSize(path, id.bytes());
+        if (Files.exists(path)) {
+            FileInput.requireSize(path, id.bytes());
+        }
         return id.bytes();
     }
 

@@ -81,8 +81,14 @@ public final class ValueFile implements StoredFile {
         return number << OFFSET_BITS | offset;
     }
 
-    public void requirePresent() {
-        FileInput.requireSize(path, bytes);
+    /** Checks the file's size, and maps it, so that it stays readable if another program deletes it. */
+    public void open() {
+        mapping();
+    }
+
+    @Override
+    public boolean readMapped(long offset, byte[] into, int length) {
+        return mapping().read(offset, into, length);
     }
 
     /** @param pacing null for a read that a client waits for */
@@ -90,7 +96,7 @@ public final class ValueFile implements StoredFile {
         long offset = offsetOf(value);
         byte[] data = new byte[value.length()];
         if (pacing != null || !mapping().read(offset, data, data.length)) {
-            FileInput.read(path, offset, data, data.length, pacing);
+            FileInput.read(this, offset, data, data.length, pacing);
         }
         if (!LargeValue.of(value.id(), data).equals(value)) {
             throw MetaPages.damaged(path, "the checksum of the value at byte " + offset + " is wrong");
@@ -116,7 +122,7 @@ public final class ValueFile implements StoredFile {
 
     private synchronized Mapping mapping() {
         if (mapping == null) {
-            requirePresent();
+            FileInput.requireSize(path, bytes);
             mapping = new Mapping(path, bytes);
         }
         return mapping;
@@ -125,7 +131,7 @@ public final class ValueFile implements StoredFile {
     public List<Entry> entries() {
         List<Entry> entries = new ArrayList<>();
         byte[] head = new byte[HEADER_BYTES + Table.MAX_KEY_BYTES];
-        try (FileInput input = new FileInput(path)) {
+        try (FileInput input = new FileInput(this)) {
             long offset = 0;
             long total = 0;
             while (offset < bytes) {
@@ -149,7 +155,7 @@ public final class ValueFile implements StoredFile {
     @Override
     public long verify(long offset, CRC32C sum, Pacing pacing) {
         byte[] part = new byte[(int) Math.min(VERIFIED_BYTES, bytes - offset)];
-        FileInput.read(path, offset, part, part.length, pacing);
+        FileInput.read(this, offset, part, part.length, pacing);
         sum.update(part);
         if (offset + part.length == bytes && (int) sum.getValue() != checksum) {
             throw MetaPages.damaged(path, "its checksum is wrong");

@@ -111,7 +111,7 @@ public final class Recovery implements AutoCloseable {
             throw new RecoveryException(directory.dataDir() + " contains no Lockstep data: run this on a server whose"
                     + " disk survived, use --join, or mount the volume of dataDir");
         }
-        try (Survivor survivor = Survivor.replay(directory, begin(), settings)) {
+        try (Survivor survivor = Survivor.replayAny(directory, begin(), settings)) {
             Findings findings = survivor.findings();
             MemberId self = new MemberId(serverId, UUID.fromString(survivor.diskId()), new SecureRandom().nextLong());
             ViewRecord view = firstView(survivor, self, now);

@@ -10,6 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.directory.DataDirectory;
+import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.directory.StoppedDirectory;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.Position;
@@ -102,13 +103,62 @@ public final class Survivor implements AutoCloseable {
      * @throws RecoveryException if the directory has no usable data
      */
     public static Survivor replay(StoppedDirectory source, Path scratch, Settings settings) throws IOException {
+        Survivor survivor = open(source, scratch, settings);
+        if (!survivor.hasData()) {
+            survivor.close();
+            throw survivor.noData();
+        }
+        return survivor;
+    }
+
+    /** As {@link #replay}, but if {@code source} has no data, uses the newest quarantined directory that has. */
+    static Survivor replayAny(StoppedDirectory source, Path scratch, Settings settings) throws IOException {
+        Survivor current = open(source, scratch.resolve("current"), settings);
+        if (current.hasData()) {
+            return current;
+        }
+        current.close();
+        for (StoppedDirectory quarantined : source.quarantined()) {
+            DirectoryReplacement.deleteTree(scratch);
+            Survivor survivor = openQuarantined(quarantined, scratch, settings, current.problems);
+            if (survivor != null) {
+                survivor.problems.add(
+                        0,
+                        source.statePath() + " holds no usable data, so this is the data that was quarantined in "
+                                + quarantined.statePath() + ". It lacks any write made after that");
+                return survivor;
+            }
+        }
+        throw current.noData();
+    }
+
+    /** Null if it has no data, for reasons that are added to {@code problems}. */
+    private static @Nullable Survivor openQuarantined(
+            StoppedDirectory source, Path scratch, Settings settings, List<String> problems) throws IOException {
+        try {
+            Survivor survivor = open(source, scratch, settings);
+            if (survivor.hasData()) {
+                return survivor;
+            }
+            survivor.close();
+            problems.addAll(survivor.problems);
+        } catch (DataDirectoryException e) {
+            if (!e.isDamage()) {
+                throw e;
+            }
+            problems.add(Damage.reason(String.valueOf(e.getMessage())));
+        }
+        return null;
+    }
+
+    private static Survivor open(StoppedDirectory source, Path scratch, Settings settings) throws IOException {
+        Files.createDirectories(scratch);
         FreeSpace.require(scratch, source.sizeBytes());
         DataDirectory work = DataDirectory.open(scratch.resolve("state"), StorageOptions.DEFAULT);
         Survivor survivor = null;
         try {
             survivor = new Survivor(source, scratch, work, settings);
             survivor.replayLog();
-            survivor.requireData();
             return survivor;
         } catch (IOException | RuntimeException e) {
             if (survivor != null) {
@@ -236,11 +286,12 @@ public final class Survivor implements AutoCloseable {
         }
     }
 
-    private void requireData() {
-        if (!applied.equals(Position.START) || state.lastZxid() > 0) {
-            return;
-        }
-        throw new RecoveryException(source.statePath() + " holds no usable data"
+    private boolean hasData() {
+        return !applied.equals(Position.START) || state.lastZxid() > 0;
+    }
+
+    private RecoveryException noData() {
+        return new RecoveryException(source.statePath() + " holds no usable data"
                 + (problems.isEmpty() ? "" : " (" + String.join("; ", problems) + ")")
                 + ": use another server's directory, or restore a backup");
     }

@@ -311,12 +311,21 @@ class SurvivorTest {
                 cut.findings().problems().get(0).startsWith(file("log.mdb").toRealPath() + " is damaged"),
                 cut::toString);
 
-        Files.delete(file("log.mdb"));
+        deleteLog();
         assertEquals(List.of("/a"), replay().znodes());
 
         Files.delete(file("state.mdb"));
         RecoveryException nothing = assertThrows(RecoveryException.class, this::replay);
         assertTrue(nothing.getMessage().contains("holds no usable data"), nothing::getMessage);
+    }
+
+    /** Both of its names. */
+    private void deleteLog() throws IOException {
+        try (DirectoryStream<Path> names = Files.newDirectoryStream(file(""), "{log.mdb,tail.keep.*}")) {
+            for (Path name : names) {
+                Files.delete(name);
+            }
+        }
     }
 
     private void allowTables() {
@@ -353,7 +362,7 @@ class SurvivorTest {
                 rebuilt.findings().problems().get(0).contains(table.getFileName() + " is damaged"), rebuilt::toString);
 
         Files.write(table, intact);
-        Files.delete(file("log.mdb"));
+        deleteLog();
         assertEquals(List.of("/a"), replay().znodes());
     }
 

@@ -1,0 +1,223 @@
+package org.lockstep.directory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.lockstep.log.Fixtures.SMALL;
+import static org.lockstep.log.Fixtures.at;
+import static org.lockstep.log.Fixtures.openLog;
+import static org.lockstep.log.Fixtures.slots;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.files.DataDirectoryException;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.log.order.LmdbLog;
+
+/** Another program deletes files of a data directory. */
+class DeletedFilesTest {
+    private Path temp;
+    private Path data;
+    private Path files;
+
+    @BeforeEach
+    void writeFourSlots(@TempDir Path directory) throws IOException {
+        temp = directory.toRealPath();
+        data = temp.resolve("data");
+        files = data.resolve("lockstep-3");
+        try (DataDirectory opened = open();
+                LmdbLog log = openLog(opened, FsyncPolicy.DURABLE)) {
+            log.secure(slots(1, 1, 4, 100));
+        }
+    }
+
+    private DataDirectory open() {
+        return Directories.openDirectory(data);
+    }
+
+    private List<Path> list(String glob) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(files, glob)) {
+            entries.forEach(found::add);
+        }
+        return found;
+    }
+
+    private void delete(String glob) throws IOException {
+        for (Path file : list(glob)) {
+            Files.delete(file);
+        }
+    }
+
+    private void assertLastSlot(int index) {
+        try (DataDirectory directory = open();
+                LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+            assertEquals(at(1, index), log.last());
+        }
+    }
+
+    private void assertLogIsMissing() {
+        String refusal = assertThrows(DataDirectoryException.class, this::open).getMessage();
+        assertTrue(refusal.contains("log.mdb is damaged: it is missing"), refusal);
+    }
+
+    private static FileCheck begin(DataDirectory directory) {
+        FileCheck check = new FileCheck(directory, () -> {});
+        check.begin();
+        return check;
+    }
+
+    private static List<Path> missing(DataDirectory directory) {
+        return directory.heldFiles().restorer().missing();
+    }
+
+    /** As cp -r does it, which keeps no hard links. */
+    private void replaceWithACopy() throws IOException {
+        Path original = Files.move(files, temp.resolve("original"));
+        Files.createDirectory(files);
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(original)) {
+            for (Path file : entries) {
+                Files.copy(file, files.resolve(file.getFileName()));
+            }
+        }
+    }
+
+    @Test
+    void aLogThatWasDeletedDuringAStopComesBack() throws IOException {
+        delete("log*");
+        assertLastSlot(3);
+    }
+
+    @Test
+    void aCopyOfTheLinkIsNotTakenForTheLog() throws IOException {
+        replaceWithACopy();
+        delete("log*");
+        assertLogIsMissing();
+    }
+
+    @Test
+    void aCopiedDirectoryIsProtectedFromItsFirstStartOn() throws IOException {
+        replaceWithACopy();
+        assertLastSlot(3);
+        delete("log*");
+        assertLastSlot(3);
+        assertEquals(1, list("tail.keep.*").size());
+    }
+
+    @Test
+    void theOldLinkIsNotUsedAfterAnotherDirectoryWasCopiedOverThisOne() throws IOException {
+        Files.copy(files.resolve("log.mdb"), files.resolve("tail.keep.0"));
+        delete("log*");
+        assertLogIsMissing();
+    }
+
+    @Test
+    void theLinkFollowsALogThatWasReplaced() throws IOException {
+        Path copy = Files.copy(files.resolve("log.mdb"), temp.resolve("copy"));
+        Files.move(copy, files.resolve("log.mdb"), StandardCopyOption.REPLACE_EXISTING);
+        assertLastSlot(3);
+        assertEquals(1, list("tail.keep.*").size());
+        assertTrue(Files.isSameFile(list("tail.keep.*").get(0), files.resolve("log.mdb")));
+    }
+
+    @Test
+    void aLinkThatAMoveToDataLogDirHasLeftBehindIsNotUsed() throws IOException {
+        Path logs = Files.createDirectories(temp.resolve("logs/lockstep-3"));
+        for (Path file : list("{log.mdb,tail.0,tail.1}")) {
+            Files.move(file, logs.resolve(file.getFileName()));
+        }
+        assertLogIsMissing();
+        DataDirectory.open(data, temp.resolve("logs"), SMALL).close();
+    }
+
+    @Test
+    void eitherNameOfAnOpenLogIsRestoredInPlace() throws IOException {
+        try (DataDirectory directory = open();
+                LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+            FileCheck check = begin(directory);
+            for (String glob : List.of("log.mdb", "tail.keep.*")) {
+                delete(glob);
+                assertFalse(check.run());
+                assertEquals(1, directory.heldFiles().restorer().takeDeletedCount());
+                assertEquals(List.of(), missing(directory));
+                assertTrue(Files.isSameFile(list("tail.keep.*").get(0), files.resolve("log.mdb")));
+            }
+            log.secure(slots(1, 4, 6, 100));
+        }
+        assertLastSlot(5);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void closingRestoresWhatWasWrittenAfterTheDeletion(FsyncPolicy policy) throws IOException {
+        try (DataDirectory directory = open();
+                LmdbLog log = openLog(directory, policy)) {
+            FileCheck check = begin(directory);
+            delete("{log,tail,FORMAT}*");
+            Files.delete(data.resolve("lockstep.lock"));
+            assertTrue(check.run());
+            assertEquals(list("FORMAT"), List.of(files.resolve("FORMAT")));
+            assertEquals(ProcessHandle.current().pid() + "\n", Files.readString(data.resolve("lockstep.lock")));
+            assertEquals(
+                    List.of(files.resolve("log.mdb"), files.resolve("tail.0"), files.resolve("tail.1")),
+                    missing(directory));
+            log.secure(slots(1, 4, 6, 100));
+        }
+        assertLastSlot(5);
+    }
+
+    @Test
+    void whatTheServerDeletesStaysDeleted() throws IOException {
+        DirectoryOwner owner = new DirectoryOwner(data);
+        try (DataDirectory directory = open()) {
+            owner.setJoined(true);
+            FileCheck check = begin(directory);
+            owner.setJoined(false);
+            check.run();
+            assertEquals(0, directory.heldFiles().restorer().takeDeletedCount());
+        }
+        assertFalse(owner.hasJoined());
+    }
+
+    @Test
+    void aScriptCanStillDeleteTheDirectoryAndRestart() throws IOException {
+        try (DataDirectory directory = open();
+                LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+            FileCheck check = begin(directory);
+            DirectoryReplacement.deleteTree(files);
+            assertFalse(check.run());
+            assertTrue(missing(directory).contains(files.resolve("log.mdb")));
+            assertEquals(at(1, 3), log.last());
+        }
+        assertFalse(Files.exists(files));
+    }
+
+    @Test
+    void nothingIsWrittenToTheMountPointOfAVolumeThatIsGone() throws IOException {
+        try (DataDirectory directory = open();
+                LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+            FileCheck check = begin(directory);
+            Files.move(data, temp.resolve("volume"));
+            Files.createDirectory(data);
+            assertFalse(check.run() || check.run());
+            assertTrue(missing(directory).contains(files.resolve("log.mdb")));
+            assertEquals(List.of(), List.of(data.toFile().list()));
+
+            Files.move(temp.resolve("volume"), data, StandardCopyOption.REPLACE_EXISTING);
+            assertFalse(check.run());
+            assertEquals(List.of(), missing(directory));
+            assertEquals(at(1, 3), log.last());
+        }
+    }
+}

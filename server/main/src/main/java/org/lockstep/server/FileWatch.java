@@ -1,0 +1,95 @@
+package org.lockstep.server;
+
+import com.codahale.metrics.MetricRegistry;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.directory.FileCheck;
+import org.lockstep.files.DataFiles;
+import org.lockstep.files.FileRestorer;
+import org.lockstep.metrics.Meters;
+import org.lockstep.server.admin.MissingFiles;
+import org.lockstep.store.StateStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link FileCheck} on a thread of its own, because restoring a large state takes long. */
+@NullMarked
+final class FileWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final FileCheck check;
+    private final FileRestorer restorer;
+    private final RecentDeletions deletions;
+    private final Runnable reopen;
+    private final Thread thread = new Thread(this::watch, "lockstep-files");
+    private boolean closed;
+
+    /** Counts deleted files, until an hour has passed without any. It outlives the reopenings of a node. */
+    static final class RecentDeletions {
+        private static final long KEPT_NANOS = TimeUnit.HOURS.toNanos(1);
+
+        private long count;
+        private long lastNanos;
+
+        synchronized void add(int files) {
+            if (files > 0) {
+                count = count() + files;
+                lastNanos = System.nanoTime();
+            }
+        }
+
+        synchronized long count() {
+            return System.nanoTime() - lastNanos < KEPT_NANOS ? count : 0;
+        }
+    }
+
+    /**
+     * Starts the thread. Close this before the store.
+     *
+     * @param reopen closes the node in an orderly way and opens it again; must return at once
+     */
+    FileWatch(DataFiles data, StateStore store, RecentDeletions deletions, Runnable reopen, MetricRegistry metrics) {
+        this.check = new FileCheck(data, store::restoreDeletedTables);
+        this.restorer = data.heldFiles().restorer();
+        this.deletions = deletions;
+        this.reopen = reopen;
+        check.begin();
+        deletions.add(restorer.takeDeletedCount());
+        Meters.gauge(metrics, "storage.files.deleted", deletions::count);
+        Meters.gauge(
+                metrics, MissingFiles.GAUGE, () -> (long) restorer.missing().size());
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void watch() {
+        do {
+            LockSupport.parkNanos(INTERVAL_NANOS);
+        } while (checkOnce());
+    }
+
+    private synchronized boolean checkOnce() {
+        if (closed) {
+            return false;
+        }
+        try {
+            if (check.run()) {
+                LOG.warn("This server is disconnecting its clients and reopening its data, to restore deleted files");
+                reopen.run();
+            }
+        } catch (RuntimeException | InternalError e) { // the latter is a failed read from a memory map
+            LOG.warn("Cannot check whether files were deleted", e);
+        }
+        deletions.add(restorer.takeDeletedCount());
+        return true;
+    }
+
+    /** Waits for a running check. An interrupt would close the files that it reads. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        LockSupport.unpark(thread);
+    }
+}

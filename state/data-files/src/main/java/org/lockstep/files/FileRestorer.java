@@ -1,0 +1,241 @@
+package org.lockstep.files;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes deleted files back, and keeps track of those that are still missing. A file gets its name only once it is
+ * complete and fsynced. Thread-safe.
+ */
+@NullMarked
+public final class FileRestorer {
+    private static final Logger LOG = LoggerFactory.getLogger(FileRestorer.class);
+    private static final String DRAFT = "lockstep.restoring";
+    private static final int BUFFER_BYTES = 256 << 10;
+    private static final int MAX_LOGGED_NAMES = 10;
+
+    /** A copy must leave this much free space, because a full disk would stop the server. */
+    private static final long MARGIN_BYTES = 16 << 20;
+
+    /** The identities of dataDir and dataLogDir. */
+    private final Map<Path, Optional<Object>> roots = new HashMap<>();
+
+    private final Object copyLock = new Object();
+    private final Set<Path> missing = new ConcurrentSkipListSet<>();
+    private final AtomicInteger deletedCount = new AtomicInteger();
+    private final Set<Path> unconfirmed = new HashSet<>();
+    private final Set<Path> newlyDeleted = new TreeSet<>();
+    private final Set<Path> newlyRestored = new TreeSet<>();
+    private final Set<Path> failed = new HashSet<>();
+    private final List<String> newFailures = new ArrayList<>();
+
+    /** The content of a deleted file. */
+    public interface Content {
+        /** Fills the first {@code length} bytes of {@code into}. */
+        void read(long offset, byte[] into, int length) throws IOException;
+    }
+
+    /** Puts a file back. */
+    public interface Step {
+        void run() throws IOException;
+    }
+
+    FileRestorer(List<Path> directories) {
+        directories.forEach(directory -> roots.put(directory, identityOf(directory)));
+    }
+
+    private static Optional<Object> identityOf(Path directory) {
+        try {
+            return Optional.ofNullable(
+                    Files.readAttributes(directory, BasicFileAttributes.class).fileKey());
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Deletes what a crash during a copy has left in {@code directory}. */
+    public static void removeDraft(Path directory) throws IOException {
+        Files.deleteIfExists(directory.resolve(DRAFT));
+    }
+
+    /** The files that the server needs and has not restored. Never blocks. */
+    public List<Path> missing() {
+        return List.copyOf(missing);
+    }
+
+    /** How many files were found deleted since the last call. */
+    public int takeDeletedCount() {
+        return deletedCount.getAndSet(0);
+    }
+
+    /** Restores {@code file} with {@code step}, and returns false if that fails. */
+    public boolean restore(Path file, Step step) {
+        return attempt(file, () -> {
+            step.run();
+            noteRestored(file);
+        });
+    }
+
+    /** Restores {@code file} with this content, and returns false if that fails. */
+    public boolean restore(Path file, long bytes, Content content) {
+        return restore(file, () -> copy(file, bytes, content));
+    }
+
+    /** As {@link #restore(Path, long, Content)}. */
+    public boolean restore(Path file, byte[] content) {
+        return restore(
+                file, content.length, (at, into, length) -> System.arraycopy(content, (int) at, into, 0, length));
+    }
+
+    /** Records {@code file} as missing, and the failure of {@code step} as the reason why it stays so. */
+    boolean attempt(Path file, Step step) {
+        noteMissing(file);
+        boolean interrupted = Thread.interrupted(); // it would close the channels
+        try {
+            requireSameRoot(file);
+            step.run();
+            return true;
+        } catch (IOException | UnsupportedOperationException e) {
+            noteFailure(file, e);
+            return false;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Nothing may be written to the mount point of a volume that is gone. */
+    private void requireSameRoot(Path file) throws IOException {
+        for (Map.Entry<Path, Optional<Object>> root : roots.entrySet()) {
+            if (file.startsWith(root.getKey()) && !identityOf(root.getKey()).equals(root.getValue())) {
+                throw new IOException(root.getKey() + " is no longer the directory that this server has opened");
+            }
+        }
+    }
+
+    /** Throws unless copies of this size can be written beside {@code file}. */
+    static void requireRoom(Path file, long bytes) throws IOException {
+        Path directory = file.resolveSibling("");
+        if (!Files.isWritable(directory)) {
+            throw new IOException(directory + " is missing or not writable");
+        }
+        if (FreeBytes.at(directory) - MARGIN_BYTES < bytes) {
+            throw new IOException(directory + " needs " + ((bytes + MARGIN_BYTES >> 20) + 1) + " MB of free space");
+        }
+    }
+
+    private void copy(Path file, long bytes, Content content) throws IOException {
+        Path draft = file.resolveSibling(DRAFT);
+        synchronized (copyLock) {
+            requireRoom(file, bytes);
+            try {
+                write(draft, bytes, content);
+                Files.move(draft, file);
+                DurableFiles.syncDirectory(file.resolveSibling(""));
+            } finally {
+                Files.deleteIfExists(draft);
+            }
+        }
+    }
+
+    private static void write(Path draft, long bytes, Content content) throws IOException {
+        byte[] part = new byte[(int) Math.min(bytes, BUFFER_BYTES)];
+        try (FileChannel out = FileChannel.open(
+                draft, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+            for (long at = 0; at < bytes; at += part.length) {
+                ByteBuffer buffer = ByteBuffer.wrap(part, 0, (int) Math.min(part.length, bytes - at));
+                content.read(at, part, buffer.limit());
+                while (buffer.hasRemaining()) {
+                    out.write(buffer);
+                }
+            }
+            out.force(true);
+        }
+    }
+
+    /** Records the deletion of a file that a start does not need. */
+    public synchronized void noteDeleted(Path file) {
+        newlyDeleted.add(file);
+        deletedCount.incrementAndGet();
+    }
+
+    private synchronized void noteMissing(Path file) {
+        unconfirmed.remove(file);
+        if (missing.add(file)) {
+            noteDeleted(file);
+        }
+    }
+
+    synchronized void noteRestored(Path file) {
+        missing.remove(file);
+        failed.remove(file);
+        newlyRestored.add(file);
+    }
+
+    private synchronized void noteFailure(Path file, Exception cause) {
+        if (failed.add(file)) {
+            newFailures.add(file + " (" + cause + ")");
+        }
+    }
+
+    /** Runs a check of all files. Those that it does not find missing again are back, or no longer needed. */
+    public void recheck(Runnable check) {
+        synchronized (this) {
+            unconfirmed.addAll(missing);
+        }
+        check.run();
+        synchronized (this) {
+            missing.removeAll(unconfirmed);
+            failed.removeAll(unconfirmed);
+            unconfirmed.clear();
+        }
+        log();
+    }
+
+    /** Logs what has happened since the last call. */
+    public synchronized void log() {
+        if (!newlyDeleted.isEmpty()) {
+            LOG.error(
+                    "Files of this server were deleted or moved: {}. Stop any cleanup job that covers them"
+                            + " (docs/troubleshooting.md#files-were-deleted)",
+                    describe(List.copyOf(newlyDeleted)));
+        }
+        if (!newlyRestored.isEmpty()) {
+            LOG.info("Restored deleted files without any loss: {}", describe(List.copyOf(newlyRestored)));
+        }
+        if (!newFailures.isEmpty()) {
+            LOG.error(
+                    "Cannot restore deleted files: {}. This server loses their content if it stops without them",
+                    describe(newFailures));
+        }
+        newlyDeleted.clear();
+        newlyRestored.clear();
+        newFailures.clear();
+    }
+
+    private static String describe(List<?> items) {
+        List<String> first =
+                items.stream().limit(MAX_LOGGED_NAMES).map(Object::toString).toList();
+        int others = items.size() - first.size();
+        return String.join(", ", first) + (others > 0 ? " and " + others + " more" : "");
+    }
+}
