@@ -15,7 +15,10 @@ import org.lockstep.frontend.FrontendRig.Server;
 import org.lockstep.replica.view.Outages;
 import org.lockstep.wire.ErrorCode;
 
-/** An outage extends a session of 30 seconds by its own length, plus time to reconnect. */
+/**
+ * An outage extends a session of 30 seconds by its own length, plus time to reconnect. A client that was on schedule
+ * and is disconnected gets a whole timeout.
+ */
 class SessionOutageTest {
     private FrontendRig rig;
     private Server one;
@@ -56,6 +59,55 @@ class SessionOutageTest {
         assertExpiresIn(1_000);
     }
 
+    @ParameterizedTest
+    @CsvSource({"10000, 30000", "14000, 30000", "16000, 14000"})
+    void aDisconnectedClientGetsAWholeTimeoutUnlessItWasOverdue(int silentMillis, int leftMillis) {
+        rig.advance(silentMillis);
+        cutOff(one, 8_000);
+        assertExpiresIn(leftMillis);
+    }
+
+    @Test
+    void aClientThatHadHungUpGetsWhatItHadLeft() throws Exception {
+        hangUp();
+        rig.advance(9_000);
+        cutOff(one, 8_000);
+        assertExpiresIn(21_000);
+    }
+
+    @Test
+    void aClientThatDoesNotReturnGetsAWholeTimeoutOnlyOnce() {
+        cutOff(one, 8_000);
+        rig.advance(9_000);
+        cutOff(one, 8_000);
+        assertExpiresIn(21_000);
+    }
+
+    @Test
+    void anExcludedServerGivesItsClientsAWholeTimeout() {
+        rig.advance(9_000);
+        one.exclude();
+        two.exclude();
+        rig.advance(8_000);
+        rig.beginView();
+        assertExpiresIn(30_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 30000", "false, 21000"})
+    void theClientOfALostStandbyGetsAWholeTimeoutIfItWasReported(boolean hasPinged, int leftMillis) throws Exception {
+        rig.beginView(List.of(one), two);
+        if (hasPinged) {
+            assertEquals(ErrorCode.OK, client.ping());
+            rig.advance(1_000);
+        }
+        hangUp(); // or the standby would report it once more
+        one.exclude();
+        rig.advance(9_000);
+        cutOff(two, 8_000);
+        assertExpiresIn(leftMillis);
+    }
+
     @Test
     void aMoveToStandbyExtendsNothing() {
         rig.advance(24_000);
@@ -94,22 +146,32 @@ class SessionOutageTest {
 
     @Test
     void aPauseThatEndsInAnExclusionCostsAConnectedClientNothing() {
-        rig.advance(10_000);
+        rig.advance(16_000);
         rig.skip(15_000);
         one.exclude();
         rig.beginView();
-        assertExpiresIn(19_800);
+        assertExpiresIn(13_800);
     }
 
     @Test
     void everyPauseCountsAgainstAClientThatHasLeft() throws Exception {
-        client.close();
-        FrontendRig.await(() -> rig.on(one.frontend::connectionCount) == 0);
+        hangUp();
         for (int i = 0; i < 10; i++) {
             rig.leap(2_000);
             rig.advance(100);
         }
         assertExpiresIn(9_000);
+    }
+
+    private void hangUp() throws Exception {
+        client.close();
+        FrontendRig.await(() -> rig.on(one.frontend::connectionCount) == 0);
+    }
+
+    private void cutOff(Server server, int millis) {
+        server.cutOff(true);
+        rig.advance(millis);
+        server.cutOff(false);
     }
 
     private void stall(int millis) {

@@ -29,6 +29,7 @@ final class ClientTroubles {
         NO_SERVER_HAS_ROOM_FOR_A_RESTORE(ClientTroubles::refuseRestore),
         OTHERS_LEAK_WATCHES(ClientTroubles::leakWatches),
         A_LARGE_SESSION_EXPIRES(ClientTroubles::expireLargeSession),
+        CLIENTS_BACK_OFF_IN_AN_OUTAGE(ClientTroubles::backOff),
         DISKS_HANG_AFTER_A_DEATH(run -> run.afterADeath(run::hangDisks)),
         THE_MAJORITY_IS_LOST_AFTER_A_DEATH(run -> run.afterADeath(run::loseMajority)),
         ALL_PAUSE_AFTER_A_DEATH(run -> run.afterADeath(run::pauseAll));
@@ -173,6 +174,29 @@ final class ClientTroubles {
 
     private int ephemerals() {
         return simulation.machine(1).state().ephemeralCount();
+    }
+
+    /** The majority goes down just before the next pings are due. Living clients return long after the servers. */
+    private void backOff() {
+        LockHolder dead = new LockHolder(simulation, 1, LONG_MILLIS);
+        List<LockHolder> living = IntStream.rangeClosed(1, SERVERS)
+                .mapToObj(id -> new LockHolder(simulation, id, LONG_MILLIS))
+                .toList();
+        await(() -> dead.isWorking() && living.stream().allMatch(LockHolder::isWorking), "the clients do not connect");
+        pass(3 * SECOND);
+        dead.die();
+        living.forEach(LockHolder::leave);
+        pass(9 * SECOND);
+        machines.subList(1, SERVERS).forEach(machine -> machine.kill(false));
+        pass(8 * SECOND);
+        machines.subList(1, SERVERS).forEach(Machine::start);
+        await(() -> simulation.machine(1).frontend().isServing(), "the servers do not recover");
+        pass(24 * SECOND);
+        require(!hasSession(dead), "an outage renews the session of a client that had hung up");
+        pass(4 * SECOND);
+        require(living.stream().allMatch(this::hasSession), "a client that backs off loses its session");
+        living.forEach(client -> client.comeBackAt(1));
+        await(() -> living.stream().allMatch(LockHolder::isWorking), "a living client cannot return");
     }
 
     /** Outages begin shortly before a dead client's session is due, and keep coming until it has ended. */

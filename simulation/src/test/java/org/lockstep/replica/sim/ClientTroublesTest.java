@@ -53,6 +53,14 @@ class ClientTroublesTest {
                         "state/sessions/Session",
                         "boolean isEnding() {",
                         "boolean isEnding() { if (true) { return false; }")),
+        AN_OUTAGE_RENEWS_NO_SESSION(
+                Scenario.CLIENTS_BACK_OFF_IN_AN_OUTAGE,
+                "backs off loses its session",
+                edit("frontend/session/Sessions", "if (isOnSchedule(session))", "if (false)")),
+        AN_OUTAGE_RENEWS_EVERY_SESSION(
+                Scenario.CLIENTS_BACK_OFF_IN_AN_OUTAGE,
+                "a client that had hung up",
+                edit("frontend/session/Sessions", "if (isOnSchedule(session))", "if (true)")),
         AN_OUTAGE_RESTARTS_THE_TIMEOUT(
                 Scenario.DISKS_HANG_AFTER_A_DEATH,
                 OUTLIVES,

@@ -122,7 +122,8 @@ final class LockHolder {
         pausedUntil = world.now() + nanos + SECOND;
     }
 
-    private void leave() {
+    /** It sends nothing more, and does not reconnect. Its socket stays open until the server closes it. */
+    void leave() {
         if (!isGone) {
             isGone = true;
             simulation.checker().silent(sessionId);

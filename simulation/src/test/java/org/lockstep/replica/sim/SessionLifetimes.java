@@ -21,8 +21,8 @@ import org.lockstep.state.sessions.SessionOwner;
  * Checks in every run that a session is served or ends. It adds up the time in which the ensemble works and a session
  * gets no reply, whether its client is dead or is turned away. That sum must not exceed the session's timeout.
  *
- * <p>An outage stops the count, and may leave the client some time to reconnect, once. The count restarts only at a
- * failover, when no process is left that has timed the session throughout.
+ * <p>An outage stops the count. Once, it may leave the client some time to reconnect, or a whole timeout if no ping was
+ * overdue. The count restarts only at a failover, when no process is left that has timed the session throughout.
  */
 final class SessionLifetimes {
     static final long SAMPLE_NANOS = 50 * MILLI;
@@ -35,6 +35,9 @@ final class SessionLifetimes {
         long nanos;
         long timeoutNanos;
         boolean hadOutage;
+        /** The count when the last outage began that found the client on schedule. */
+        long forgivenNanos;
+
         final Set<MemberId> timers = new HashSet<>();
     }
 
@@ -57,7 +60,7 @@ final class SessionLifetimes {
     void sample() {
         ViewRecord view = workingView();
         if (view == null) {
-            sessions.values().forEach(session -> session.hadOutage = true);
+            sessions.values().forEach(SessionLifetimes::noteOutage);
             return;
         }
         StateMachine state = view.members().stream()
@@ -78,6 +81,13 @@ final class SessionLifetimes {
         ephemerals = state.ephemeralCount();
     }
 
+    private static void noteOutage(Unserved session) {
+        session.hadOutage = true;
+        if (session.nanos <= session.timeoutNanos / 2 + SLACK_NANOS) {
+            session.forgivenNanos = session.nanos;
+        }
+    }
+
     private static void followTimers(Unserved session, List<MemberId> timers, long viewChanges) {
         session.timers.retainAll(timers);
         // A view that was never sampled may have had other members.
@@ -94,7 +104,7 @@ final class SessionLifetimes {
         long reconnectNanos = session.hadOutage ? Math.min(timeoutNanos, RECONNECT_NANOS) : 0;
         session.nanos += SAMPLE_NANOS;
         require(
-                session.nanos <= timeoutNanos + reconnectNanos + SLACK_NANOS,
+                session.nanos <= timeoutNanos + Math.max(reconnectNanos, session.forgivenNanos) + SLACK_NANOS,
                 "session 0x%x is not served, and outlives its timeout of %d ms%n%s",
                 id,
                 timeoutNanos / MILLI,

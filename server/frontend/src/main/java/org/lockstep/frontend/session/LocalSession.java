@@ -162,6 +162,11 @@ final class LocalSession implements ClientSession {
         }
     }
 
+    /** Whether no ping was overdue at that time. Idle clients ping after a third or two fifths of their timeout. */
+    boolean hadPingedBy(long millis) {
+        return millis - lastHeardMillis <= timeoutMillis / 2;
+    }
+
     boolean wasConnectedHere() {
         return clientAddress != null;
     }

@@ -255,11 +255,28 @@ public final class Sessions implements SessionListener {
         expiry.clear();
     }
 
-    /** From here on nobody expires: clients cannot be served here. */
+    /**
+     * This server is about to close its connections, and nobody expires until it serves again. Clients that were on schedule then
+     * have a whole timeout, as after ZooKeeper's election, because they may have backed off.
+     */
     public void suspend() {
         noticePause();
         stopTimers();
+        for (LocalSession session : guarded.values()) {
+            if (isOnSchedule(session)) {
+                touch(session, Math.max(session.lastHeardMillis, suspendedMillis));
+            }
+        }
         reportLast();
+    }
+
+    /** Whether its client seems to be connected and pinging. For the client of another server, only the reports can show that. */
+    private boolean isOnSchedule(LocalSession session) {
+        if (session.connection != null) {
+            return session.hadPingedBy(clock.nowMillis());
+        }
+        long reportDelayMillis = options.get().minSessionTimeoutMillis() / REPORTS_PER_TIMEOUT;
+        return session.isOrphan && session.heardSinceOutage && session.hadPingedBy(suspendedMillis - reportDelayMillis);
     }
 
     private void stopTimers() {
