@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import org.lockstep.wire.door.ClientLog;
 import org.lockstep.wire.door.FileReserve;
 
 /**
@@ -17,6 +18,7 @@ import org.lockstep.wire.door.FileReserve;
  */
 @Sharable
 final class OpenConnections extends ChannelInboundHandlerAdapter {
+    private static final ClientLog LOG = ClientLog.of(OpenConnections.class);
     private static final int MAX_IN_FILE_RESERVE = 16;
 
     private final int max;
@@ -39,10 +41,10 @@ final class OpenConnections extends ChannelInboundHandlerAdapter {
             inFileReserve.add(context.channel());
         }
         if (inFileReserve.size() > MAX_IN_FILE_RESERVE) {
-            close(inFileReserve.iterator().next());
+            close(inFileReserve.iterator().next(), "the server is short of open files; raise ulimit -n");
         }
         if (unread.size() > max) {
-            close(unread.keySet().iterator().next());
+            close(unread.keySet().iterator().next(), "more than " + max + " are open, and it has been idle for longest");
         }
         super.channelActive(context);
     }
@@ -81,11 +83,12 @@ final class OpenConnections extends ChannelInboundHandlerAdapter {
             if (slowest == null) {
                 return;
             }
-            close(slowest);
+            close(slowest, "it has not read its response, and others need that memory");
         }
     }
 
-    private void close(Channel channel) {
+    private void close(Channel channel, String reason) {
+        LOG.warn("Closing the HTTP connection of {}: {}", channel.remoteAddress(), reason);
         forget(channel);
         channel.close();
     }
