@@ -13,6 +13,7 @@ import org.lockstep.frontend.stats.SlowRequests;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.requests.RemovalBudget;
 import org.lockstep.state.requests.Reply;
+import org.lockstep.state.tree.Quotas;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
@@ -98,6 +99,9 @@ final class Replies {
         }
         if (reply.removalTooLarge) {
             connection.logRefusal(Refusal.REQUEST_LIMIT, RemovalBudget.REFUSAL);
+        }
+        if (reply.quotaTooLarge) {
+            connection.logRefusal(Refusal.REQUEST_LIMIT, Quotas.TOO_LARGE);
         }
         if (reply.quotaExcess != null) {
             if (reply.quotaExcess.refused()) {

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.door.Refusal;
 
 /** Quotas are made one at a time, and other requests are served meanwhile. */
 class QuotaCreationsTest {
@@ -63,6 +64,19 @@ class QuotaCreationsTest {
         assertEquals(ErrorCode.OK, client.answer().err());
         assertEquals(ErrorCode.OK, other.answer().err());
         assertEquals(before + 5, rig.orderedCount());
+    }
+
+    @Test
+    void aSubtreeThatIsTooLargeIsReported() throws Exception {
+        String parent = "/q0/" + "n".repeat(1_000_000);
+        assertEquals(ErrorCode.OK, client.create("/q0", 0));
+        for (int i = 0; i < 34; i++) {
+            assertEquals(ErrorCode.OK, client.create(parent + i, 0));
+            assertEquals(ErrorCode.OK, client.create(parent + i + "/leaf", 0));
+        }
+        askForQuota(client, 0);
+        assertEquals(ErrorCode.BAD_ARGUMENTS, client.answer().err());
+        assertEquals(1, rig.server(1).frontend.refusals().count(Refusal.REQUEST_LIMIT));
     }
 
     /** What it was waiting for will never be answered. */

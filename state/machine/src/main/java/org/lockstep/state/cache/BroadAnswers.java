@@ -96,6 +96,9 @@ public final class BroadAnswers {
     /** As {@link #listing}, for the number of nodes below {@code path}. */
     public SubtreeCount count(String path) {
         SubtreeCount count = counts.remove(path);
+        if (count != null && count.count() == SubtreeCount.TOO_LARGE) {
+            return count; // it is reported once, and the next request counts again
+        }
         if (counts.size() == COUNTS_MAX) {
             drop(counts.values().iterator().next());
         }
@@ -142,6 +145,13 @@ public final class BroadAnswers {
                 snapshot.follow(entry, next);
             }
         }
+        if (!counts.isEmpty()) {
+            int before = entry.node() == null ? 0 : entry.node().childCount;
+            int after = next == null ? 0 : next.childCount;
+            if (before != after) {
+                counts.values().removeIf(count -> !count.follow(entry.path, before, after));
+            }
+        }
     }
 
     /** {@code child} has come or gone. */
@@ -152,9 +162,6 @@ public final class BroadAnswers {
                     stream.follow(child);
                 }
             }
-        }
-        if (!counts.isEmpty()) {
-            counts.values().removeIf(count -> !count.follow(parent.path, child.node() != null));
         }
         Listing listing = listings.isEmpty() ? null : listings.get(parent.path);
         if (listing != null) {

@@ -16,8 +16,8 @@ public final class ChildWalk {
     private static final int STEPS_OF_EARLY_RETURN = 1024;
 
     private final Overlay overlay;
-    private final String path;
-    private final String prefix;
+    private String path;
+    private String prefix;
     /** The base may or may not hold the generation that is being written: the heap has the last word on what changed. */
     private final Set<String> touched = new HashSet<>();
     private long touchedBytes;
@@ -30,7 +30,21 @@ public final class ChildWalk {
 
     public ChildWalk(Overlay overlay, String path) {
         this.overlay = overlay;
-        this.path = path;
+        takeUp(path);
+    }
+
+    /** Lets go of the path until {@link #takeUp}: the paths of all levels of a deep tree would not fit in the heap. */
+    void setAside() {
+        path = null;
+        prefix = null;
+    }
+
+    boolean isSetAside() {
+        return path == null;
+    }
+
+    void takeUp(String samePath) {
+        path = samePath;
         prefix = path.length() == 1 ? path : path + '/';
     }
 
@@ -51,6 +65,16 @@ public final class ChildWalk {
     /** Whether an unfinished walk has handed out this child, which has been there from its beginning until now. */
     boolean hasPassed(String name) {
         return touched.contains(name) || nextInBase != null && overlay.base().compareNames(name, nextInBase) < 0;
+    }
+
+    /** This child is not to be handed out, and counts as {@linkplain #hasPassed passed}. */
+    void skip(String name) {
+        touched.add(name);
+    }
+
+    /** The length of the name at which the walk goes on. */
+    int positionLength() {
+        return nextInBase == null ? 0 : nextInBase.length();
     }
 
     /** A guess of the heap this takes. */

@@ -1,83 +1,188 @@
 package org.lockstep.state.cache;
 
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
 import org.lockstep.state.Node;
 import org.lockstep.state.Turn;
+import org.lockstep.wire.Paths;
 
-/** Walks over all nodes below one, in turns, with little of them in the heap: the tree may be larger. Not thread-safe. */
+/**
+ * Walks over a node and all below it, depth first and in turns. The heap holds one path, and a batch of names for each level of it,
+ * so the tree may be much larger than the heap. Not thread-safe.
+ *
+ * <p>If the tree changes between turns, {@link #hasVisited} tells which changes the walk will not see.
+ */
 public final class Subtree {
-    /**
-     * What the paths of nodes with children may take, all together: those wait in the heap. The same on every server, as an
-     * ordered request may depend on it, and the sum does not depend on the order in which nodes are found.
-     */
-    static final long BYTES_MAX = 32 << 20;
-    private static final int PATH_COST_BYTES = 100;
+    /** A few dozen names. Without batches, each child with children would cost a seek to resume its parent's listing. */
+    public static final long SMALL_BATCH_BYTES = 4 << 10;
 
-    /** Hears what is found. */
-    public interface Visitor {
-        void node(Node node);
+    /** A node whose children are being listed. */
+    private static final class Level {
+        final int pathLength;
+        /** The names of visited children whose own children are yet to be listed. */
+        final List<String> batch = new ArrayList<>();
+        /** Null once all children are listed. */
+        ChildWalk children;
+        long batchBytes;
+        /** For the listing's position, and the names that it skips. */
+        long listingBytes;
 
-        /** Whether the children of this node are yet to be gone through. */
-        default boolean isNewParent(String path) {
-            return true;
+        Level(Overlay overlay, String path) {
+            pathLength = path.length();
+            children = new ChildWalk(overlay, path);
         }
-
-        /** The children of this node come next. */
-        default void enters(String path) {}
     }
 
     private final Overlay overlay;
-    private final Visitor visitor;
-    private final ArrayDeque<String> open = new ArrayDeque<>();
-    private ChildWalk children;
+    private final long batchBytesMax;
+    private final BiConsumer<String, Node> visitor;
+    /** From the top down. */
+    private final List<Level> levels = new ArrayList<>();
+    /** Of the last level. */
+    private String path;
     private long bytes;
 
-    /** {@code visitor} will hear of all that is below {@code top}. */
-    public Subtree(Overlay overlay, String top, Visitor visitor) {
+    /**
+     * @param top not the root
+     * @param visitor is given {@code top} at once if it exists, and later each node below it
+     */
+    public Subtree(Overlay overlay, String top, long batchBytesMax, BiConsumer<String, Node> visitor) {
         this.overlay = overlay;
+        this.batchBytesMax = batchBytesMax;
         this.visitor = visitor;
-        addParent(top);
+        path = top;
+        levels.add(new Level(overlay, top));
+        Node node = overlay.peek(top);
+        if (node != null) {
+            visitor.accept(top, node);
+        }
     }
 
-    /** True when all nodes were handed out, or it has turned out that there are {@linkplain #isTooLarge too many}. */
+    /** True when all nodes have been visited. */
     public boolean goOn(Turn turn) {
-        while ((children != null || !open.isEmpty()) && !isTooLarge()) {
-            if (children == null) {
-                visitor.enters(open.getLast());
-                children = new ChildWalk(overlay, open.removeLast());
+        while (!levels.isEmpty()) {
+            Level level = lastLevel();
+            if (level.children != null && (level.batch.isEmpty() || !level.children.isSetAside() && !isFull(level))) {
+                if (!fillBatch(level, turn)) {
+                    return false;
+                }
+            } else if (level.batch.isEmpty()) {
+                ascend();
+            } else {
+                descend(level);
             }
-            if (!children.goOn(turn, name -> visit(children.pathOf(name), turn))) {
-                return false;
-            }
-            children = null;
-            if (turn.isOver(1)) {
-                return open.isEmpty();
+            if (turn.isOver(1 + path.length() / Turn.BYTES_PER_STEP)) {
+                break;
             }
         }
-        return true;
+        return levels.isEmpty();
     }
 
-    private void visit(String path, Turn turn) {
-        Node node = overlay.peek(path);
-        if (node == null) {
-            throw overlay.missing(path);
+    /** False if the turn has ended first. */
+    private boolean fillBatch(Level level, Turn turn) {
+        ChildWalk children = level.children;
+        children.takeUp(path);
+        int positionBefore = children.positionLength();
+        if (children.goOn(steps -> turn.isOver(steps) || isFull(level), name -> visit(level, name, turn))) {
+            level.children = null;
+            chargeListing(level, -level.listingBytes);
+            return true;
         }
-        visitor.node(node);
+        chargeListing(level, children.positionLength() - positionBefore);
+        return isFull(level);
+    }
+
+    private boolean isFull(Level level) {
+        return level.batchBytes >= batchBytesMax;
+    }
+
+    private void visit(Level level, String name, Turn turn) {
+        String child = level.children.pathOf(name);
+        Node node = overlay.peek(child);
+        if (node == null) {
+            throw overlay.missing(child);
+        }
+        visitor.accept(child, node);
         if (node.childCount > 0) {
-            addParent(path);
+            level.batch.add(name);
+            chargeBatch(level, ChildNames.costBytes(name));
         }
         turn.isOver(node.dataLength() / Turn.BYTES_PER_STEP); // the walk over the children asks again
     }
 
-    /** What is below {@code path} is to be walked over. */
-    void addParent(String path) {
-        if (!isTooLarge() && visitor.isNewParent(path)) {
-            open.add(path);
-            bytes += PATH_COST_BYTES + path.length();
+    private void descend(Level level) {
+        String name = level.batch.remove(level.batch.size() - 1);
+        chargeBatch(level, -ChildNames.costBytes(name));
+        if (level.children != null) {
+            level.children.setAside();
         }
+        path = path + '/' + name;
+        levels.add(new Level(overlay, path));
     }
 
-    public boolean isTooLarge() {
-        return bytes > BYTES_MAX;
+    private void ascend() {
+        levels.remove(levels.size() - 1);
+        path = Paths.parentOf(path);
+    }
+
+    private Level lastLevel() {
+        return levels.get(levels.size() - 1);
+    }
+
+    private void chargeBatch(Level level, long delta) {
+        level.batchBytes += delta;
+        bytes += delta;
+    }
+
+    private void chargeListing(Level level, long delta) {
+        level.listingBytes += delta;
+        bytes += delta;
+    }
+
+    /**
+     * Whether the unfinished walk is past this node, whose number of children is about to change. It must be called for every such
+     * change at or below the top. A listing may miss a node that is new, so a node that gets its first child is skipped from then on,
+     * with all below it. Every other node with children has been there since its level began.
+     */
+    boolean hasVisited(String changed, boolean hadChildren) {
+        Level level = lastLevelAbove(changed);
+        if (changed.length() == level.pathLength) {
+            return true;
+        }
+        int slash = changed.indexOf('/', level.pathLength + 1);
+        boolean isChild = slash < 0;
+        String name = changed.substring(level.pathLength + 1, isChild ? changed.length() : slash);
+        if (level.batch.contains(name)) {
+            return isChild;
+        }
+        if (level.children == null || level.children.hasPassed(name)) {
+            return true;
+        }
+        boolean skips = isChild && !hadChildren;
+        if (skips) {
+            level.children.skip(name);
+            chargeListing(level, ChildNames.costBytes(name));
+        }
+        return skips;
+    }
+
+    /** The deepest level whose node is {@code changed} or an ancestor of it. */
+    private Level lastLevelAbove(String changed) {
+        Level above = levels.get(0);
+        for (Level level : levels) {
+            int end = level.pathLength;
+            if (!changed.regionMatches(above.pathLength, path, above.pathLength, end - above.pathLength)
+                    || changed.length() > end && changed.charAt(end) != '/') {
+                break;
+            }
+            above = level;
+        }
+        return above;
+    }
+
+    /** A guess of the heap that the names of all levels take. */
+    long costBytes() {
+        return bytes;
     }
 }

@@ -1,44 +1,40 @@
 package org.lockstep.state.cache;
 
-import java.util.HashMap;
-import java.util.Map;
-import org.lockstep.state.Node;
 import org.lockstep.state.Turn;
 
 /**
- * The number of nodes below one, as the sum of the children that each has. A node's children are added when the walk enters it, and
- * from then on as they come and go. No parent is missed: either it has had children all the time, and the walk finds it, or a change
- * has told of it.
+ * The number of nodes below one, as the sum of the children that each has. A node's children are added when the walk visits it, and
+ * from then on as they come and go.
  */
-public final class SubtreeCount extends Survey implements Subtree.Visitor {
-    /** In place of a count, for a subtree beyond {@link Subtree#BYTES_MAX}. */
+public final class SubtreeCount extends Survey {
+    /** In place of a count that was given up. */
     public static final int TOO_LARGE = -1;
+    /** Bounds the names that the walk remembers, which are mostly those of parents that were created ahead of it. */
+    private static final long BYTES_MAX = 32 << 20;
 
-    private final Overlay overlay;
-    /** Whether their children are in the sum; null when it is done. */
-    private Map<String, Boolean> parents = new HashMap<>();
+    /** Null when it is done. */
     private Subtree walk;
     private int count;
 
     /** @param path not the root */
     public SubtreeCount(Overlay overlay, String path) {
         super(path);
-        this.overlay = overlay;
-        walk = new Subtree(overlay, path, this);
+        walk = new Subtree(overlay, path, Subtree.SMALL_BATCH_BYTES, (visited, node) -> count += node.childCount);
     }
 
     @Override
     public boolean goOn(Turn turn) {
         if (walk != null && walk.goOn(turn)) {
-            end(walk.isTooLarge() ? TOO_LARGE : count);
+            walk = null;
         }
+        giveUpIfTooLarge();
         return isDone();
     }
 
-    private void end(int result) {
-        count = result;
-        walk = null;
-        parents = null;
+    private void giveUpIfTooLarge() {
+        if (walk != null && walk.costBytes() > BYTES_MAX) {
+            giveUp();
+        }
     }
 
     @Override
@@ -48,7 +44,8 @@ public final class SubtreeCount extends Survey implements Subtree.Visitor {
 
     @Override
     void giveUp() {
-        end(TOO_LARGE);
+        walk = null;
+        count = TOO_LARGE;
     }
 
     @Override
@@ -56,35 +53,14 @@ public final class SubtreeCount extends Survey implements Subtree.Visitor {
         return count;
     }
 
-    /** A child of {@code parent}, anywhere in the tree, has come or gone. False when this count is of no use any more. */
-    boolean follow(String parent, boolean hasCome) {
+    /** The number of children of {@code parent}, anywhere in the tree, is changing. False when this count is of no use any more. */
+    boolean follow(String parent, int before, int after) {
         unaskedChanges++;
-        if (parent.startsWith(path) && (parent.length() == path.length() || parent.charAt(path.length()) == '/')) {
-            if (count == TOO_LARGE) {
-                return hasCome;
-            } else if (isDone() || parents.getOrDefault(parent, false)) {
-                count += hasCome ? 1 : -1;
-            } else {
-                walk.addParent(parent);
-            }
+        boolean isInside = parent.startsWith(path) && (parent.length() == path.length() || parent.charAt(path.length()) == '/');
+        if (isInside && count != TOO_LARGE && (isDone() || walk.hasVisited(parent, before > 0))) {
+            count += after - before;
+            giveUpIfTooLarge();
         }
         return !isOutworn();
-    }
-
-    @Override
-    public void node(Node node) {
-        // it is counted with its parent
-    }
-
-    @Override
-    public boolean isNewParent(String parent) {
-        return parents.putIfAbsent(parent, false) == null;
-    }
-
-    @Override
-    public void enters(String parent) {
-        parents.put(parent, true);
-        Node node = overlay.peek(parent);
-        count += node == null ? 0 : node.childCount;
     }
 }

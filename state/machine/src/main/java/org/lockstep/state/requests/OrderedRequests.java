@@ -127,6 +127,7 @@ public final class OrderedRequests {
         QuotaExcess excess = tree.quotas.takeExcess();
         reply.quotaExcess = err == ErrorCode.OK || err == ErrorCode.QUOTA_EXCEEDED ? excess : null;
         reply.removalTooLarge = writes.removalBudget.takeRefused();
+        reply.quotaTooLarge = tree.quotas.takeTooLarge();
         reply.needsBarrier = tree.barrierPaths.endRequest();
         reply.err = err;
         reply.zxid = lastZxid;
@@ -145,6 +146,7 @@ public final class OrderedRequests {
         reply.questions = null;
         reply.quotaExcess = null;
         reply.removalTooLarge = false;
+        reply.quotaTooLarge = false;
         reply.needsBarrier = false;
         reply.err = ErrorCode.SYSTEM_ERROR;
         reply.zxid = ++lastZxid;

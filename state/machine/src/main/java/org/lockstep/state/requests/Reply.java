@@ -21,6 +21,8 @@ public final class Reply {
     public QuotaExcess quotaExcess;
     /** Whether the command has failed because its removals exceed the {@link RemovalBudget}. */
     public boolean removalTooLarge;
+    /** Whether the command has failed because the subtree of a new quota is too large. */
+    public boolean quotaTooLarge;
     /** Whether the command wrote to one of the {@link BarrierPaths}, or tried to. */
     public boolean needsBarrier;
 }

@@ -12,12 +12,25 @@ import org.lockstep.wire.ErrorCode;
  * thread-safe.
  */
 public final class Quotas {
+    /**
+     * A client's new quota is refused if the znodes with children, and the top one, cost more than this together. That decides the
+     * result of a log entry, so only a new feature level can change it. The sum does not depend on the order of the walk.
+     */
+    private static final long PARENT_BYTES_MAX = 32 << 20;
+    private static final int PARENT_COST_BYTES = 100;
+    /** For the log. */
+    public static final String TOO_LARGE = "the subtree of a new quota has too many znodes with children: at " + PARENT_COST_BYTES
+            + " bytes plus its path for each, they exceed " + (PARENT_BYTES_MAX >> 20) + " MiB. The quota is not in force; "
+            + "remove it with delquota, and set quotas on smaller subtrees";
+
     private final NodeStore store;
     private final OptionsInForce options;
     private QuotaExcess excess;
     /** What is below the quota that is about to be made. */
     private QuotaRecord measured;
     private Subtree measuring;
+    private long parentBytes;
+    private boolean wasTooLarge;
 
     public Quotas(NodeStore store, OptionsInForce options) {
         this.store = store;
@@ -80,25 +93,42 @@ public final class Quotas {
      * BADARGUMENTS when there are too many nodes for it. After {@link Turn#UNFINISHED} it is to be called again.
      */
     public int measure(String path, Turn turn) {
-        if (measuring == null && !beginMeasuring(path)) {
+        // Whole levels are listed at once, so that the limit also bounds the heap, whatever shape the tree has.
+        if (measuring == null && !beginMeasuring(path, Long.MAX_VALUE)) {
             return ErrorCode.OK;
         }
-        if (!measuring.goOn(turn)) {
+        if (!measuring.goOn(steps -> turn.isOver(steps) || isTooLarge()) && !isTooLarge()) {
             return Turn.UNFINISHED;
         }
-        boolean tooLarge = measuring.isTooLarge();
         measuring = null;
-        return tooLarge ? ErrorCode.BAD_ARGUMENTS : ErrorCode.OK;
+        wasTooLarge = isTooLarge();
+        return wasTooLarge ? ErrorCode.BAD_ARGUMENTS : ErrorCode.OK;
+    }
+
+    private boolean isTooLarge() {
+        return parentBytes > PARENT_BYTES_MAX;
+    }
+
+    /** Whether {@link #measure} has refused a quota since the last call. */
+    public boolean takeTooLarge() {
+        boolean taken = wasTooLarge;
+        wasTooLarge = false;
+        return taken;
     }
 
     /** False when there is nothing to walk over. */
-    private boolean beginMeasuring(String path) {
+    private boolean beginMeasuring(String path, long batchBytesMax) {
         String quotaPath = path.endsWith(NodeStore.STATS_NAME) ? NodeStore.quotaPathOf(path, NodeStore.STATS_NAME) : null;
         measured = quotaPath == null ? null : new QuotaRecord(0, 0);
         Node top = quotaPath == null ? null : store.overlay.peek(quotaPath);
         if (top != null) {
-            measured.add(1, top.dataLength());
-            measuring = new Subtree(store.overlay, quotaPath, node -> measured.add(1, node.dataLength()));
+            parentBytes = 0;
+            measuring = new Subtree(store.overlay, quotaPath, batchBytesMax, (found, node) -> {
+                measured.add(1, node.dataLength());
+                if (node.childCount > 0 || found.equals(quotaPath)) {
+                    parentBytes += PARENT_COST_BYTES + found.length();
+                }
+            });
         }
         return top != null;
     }

@@ -1,7 +1,9 @@
 package org.lockstep.state.tree;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -181,7 +183,7 @@ class QuotaTest {
         assertEquals("count=-1,bytes=-1", new String(new QuotaRecord(Rig.bytes("nonsense,count=x")).encode()));
     }
 
-    /** What waits to be counted is in the heap: on each server the same is refused, whatever heap it has. */
+    /** Every server refuses the same, whatever its heap or release. */
     @Tag("slow")
     @Test
     void moreThanCanBeCounted() {
@@ -199,6 +201,9 @@ class QuotaTest {
         rig.create(name + 33, "");
         rig.create(name + 33 + "/leaf", "");
         assertEquals(ErrorCode.BAD_ARGUMENTS, rig.create("/zookeeper/quota/a" + STATS, ""));
+        assertTrue(rig.reply.quotaTooLarge);
         assertEquals(ErrorCode.NO_NODE, rig.read(OpCode.EXISTS, "/zookeeper/quota/a" + STATS, null).err());
+        rig.create("/b", "");
+        assertFalse(rig.reply.quotaTooLarge);
     }
 }
