@@ -31,7 +31,7 @@ public enum Refusal {
     PROVIDER("lockstep_refused_provider_total", "connections", "Closed: an authentication provider gave no decision"),
     UNAUTHENTICATED("lockstep_refused_unauthenticated_total", "requests", "Rejected: the server requires authentication"),
     REQUEST_LIMIT("lockstep_refused_request_limit_total", "requests",
-            "Exceeded `maxAclEntries`, `ephemeralBytes` or the size of a recursive removal, or set several quotas in one multi"),
+            "Exceeded `maxAclEntries`, `ephemeralBytes`, the size of a recursive removal, or a limit on new quotas"),
     DISK_LOW("lockstep_refused_disk_low_total", "requests", "Rejected: the disk is nearly full"),
     QUOTA("lockstep_refused_quota_total", "requests", "Exceeded a hard quota; logged per quota"),
     READ_ONLY("lockstep_refused_read_only_total", "requests", "Writes sent to a read-only server"),
