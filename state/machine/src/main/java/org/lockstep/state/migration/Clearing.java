@@ -1,7 +1,5 @@
 package org.lockstep.state.migration;
 
-import java.util.ArrayList;
-import java.util.List;
 import org.lockstep.state.AclList;
 import org.lockstep.state.cache.Entry;
 import org.lockstep.state.tree.NodeStore;
@@ -21,19 +19,11 @@ final class Clearing {
     }
 
     void run() {
-        below(store.find("/"));
-    }
-
-    /** The names in one order: every server has to stop at the same node. */
-    private void below(Entry parent) {
-        List<String> names = new ArrayList<>();
-        store.overlay.forEachChild(parent, names::add);
-        names.sort(null);
-        String prefix = parent.path.length() == 1 ? parent.path : parent.path + '/';
-        for (int i = 0; i < names.size() && left > 0; i++) {
-            Entry child = store.require(prefix + names.get(i));
-            below(child);
-            if (left > 0 && !SystemNodes.isOne(child.path)) {
+        LeavesFirst walk = new LeavesFirst(store, store.find("/"), entry -> true);
+        while (left > 0 && walk.hasNext()) {
+            Entry child = walk.next();
+            Entry parent = walk.parent();
+            if (!SystemNodes.isOne(child.path)) {
                 left--;
                 AclList acl = store.replace(child, null, parent).acl;
                 tree.events.deleted(child, acl, parent);

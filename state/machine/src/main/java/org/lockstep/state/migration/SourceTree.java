@@ -1,6 +1,5 @@
 package org.lockstep.state.migration;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -188,14 +187,23 @@ final class SourceTree implements TransactionTarget {
     /** Removes a node and whatever is below it: how old servers had it, nobody can tell. */
     private void remove(Entry parent, Entry entry) {
         if (entry.node().childCount > 0) {
-            misfits++;
-            List<String> names = new ArrayList<>();
-            store.overlay.forEachChild(entry, names::add);
-            names.sort(null);
-            for (String name : names) {
-                remove(entry, store.require(entry.path + '/' + name));
+            LeavesFirst walk = new LeavesFirst(store, entry, this::countIfParent);
+            while (walk.hasNext()) {
+                Entry below = walk.next();
+                removeLeaf(walk.parent(), below);
             }
         }
+        removeLeaf(parent, entry);
+    }
+
+    /** Each removed znode that has children is a misfit. */
+    private boolean countIfParent(Entry entry) {
+        boolean isParent = entry.node().childCount > 0;
+        misfits += isParent ? 1 : 0;
+        return isParent;
+    }
+
+    private void removeLeaf(Entry parent, Entry entry) {
         Node above = parent.node();
         store.replace(parent, above.withChildren(above.cversion, -1, above.pzxid));
         Node node = store.replace(entry, null, parent);

@@ -3,10 +3,13 @@ package org.lockstep.state.migration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.AclList;
@@ -30,6 +33,9 @@ class MigrationTest {
     private static final long EPOCH = 7;
     private static final long ZXID = EPOCH << 32 | 5;
     private static final long CLIENT = 0x300_0000_0000_0009L;
+    /** With this stack, so many levels overflow any recursion. A usual stack would need hundreds of megabytes of paths. */
+    private static final int DEEP_LEVELS = 3000;
+    private static final int SMALL_STACK_BYTES = 160 << 10;
     private static final AclList FOREIGN = AclList.of(List.of(new Acl(Perms.ALL, new Id("plugin", "x"))));
 
     private final MigrationRequest requests = new MigrationRequest();
@@ -171,6 +177,59 @@ class MigrationTest {
                 "a request that was held up brings nothing back");
         assertEquals(ErrorCode.OK, rig.create("/b", "yes"));
         assertEquals(ErrorCode.NOT_EMPTY, send(requests.begin(COPY + 1, "server.1=old")));
+    }
+
+    /** Copies a tree, and then creates these znodes as the old ensemble's transactions. Returns the last zxid. */
+    private long copyAndCreate(List<String> paths) {
+        copy();
+        long zxid = ZXID;
+        for (String path : paths) {
+            assertEquals(ErrorCode.OK, send(requests.apply(EPOCH, List.of(create(++zxid, path, -1)))));
+        }
+        return zxid;
+    }
+
+    private static List<String> deepChain() {
+        return IntStream.rangeClosed(1, DEEP_LEVELS).mapToObj("/d"::repeat).toList();
+    }
+
+    private int sendOnSmallStack(byte[] request) throws Exception {
+        FutureTask<Integer> result = new FutureTask<>(() -> send(request));
+        new Thread(null, result, "small-stack", SMALL_STACK_BYTES).start();
+        return result.get();
+    }
+
+    /** Servers of two releases apply the same steps, so the order must never change. */
+    @Test
+    void clearingDeletesChildrenFirstAndSiblingsByName() {
+        copyAndCreate(List.of("/b", "/b/y", "/b/x", "/b/x/1", "/b-", "/zookeeper/quota/b", "/zz"));
+        List<String> left = new ArrayList<>(List.of("/a/mine", "/a", "/b/x/1", "/b/x", "/b/y", "/b", "/b-", "/zookeeper/quota/b", "/zz"));
+        assertEquals(ErrorCode.OK, send(requests.cancel()));
+        while (!left.isEmpty()) {
+            assertEquals(ErrorCode.OK, send(requests.clear(0, 1)));
+            assertEquals(ErrorCode.NO_NODE, rig.exists(left.remove(0)));
+            left.forEach(path -> assertEquals(ErrorCode.OK, rig.exists(path), path));
+        }
+    }
+
+    @Test
+    void theCopyOfAVeryDeepTreeCanBeCancelled() throws Exception {
+        copyAndCreate(deepChain());
+        assertEquals(ErrorCode.OK, send(requests.cancel()));
+        while (status().phase() == Phase.CANCELLING) {
+            assertEquals(ErrorCode.OK, sendOnSmallStack(requests.clear(0, 1000)));
+        }
+        assertEquals(Set.of("zookeeper"), rig.children("/"));
+    }
+
+    /** Only a damaged ensemble deletes a znode that has children. */
+    @Test
+    void aVeryDeepSubtreeGoesWithItsDeletedTop() throws Exception {
+        long zxid = copyAndCreate(deepChain());
+        byte[] delete = transaction(zxid + 1, OpCode.DELETE, out -> out.writeString("/d"));
+        assertEquals(ErrorCode.OK, sendOnSmallStack(requests.apply(EPOCH, List.of(delete))));
+        assertEquals(Set.of("a", "zookeeper"), rig.children("/"));
+        assertEquals(5, rig.countBelow("/"));
     }
 
     @Test
