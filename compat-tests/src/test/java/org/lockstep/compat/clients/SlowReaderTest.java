@@ -103,10 +103,8 @@ class SlowReaderTest {
         for (int i = 0; i < LARGE_REQUESTS; i++) {
             reads.add(Op.getData(root + "/large"));
         }
-        if (ServerExtension.isLockstep()) { // Apache ZooKeeper answers, if its heap is large enough
-            client.send(1, OpCode.multiRead, reads);
-            assertEquals(KeeperException.Code.MARSHALLINGERROR.intValue(), client.readReply().getErr());
-        }
+        client.send(1, OpCode.multiRead, reads);
+        assertEquals(KeeperException.Code.BADARGUMENTS.intValue(), client.readReply().getErr());
         client.send(2, OpCode.multiRead, new MultiOperationRecord(List.of(Op.getData(root + "/large"), Op.getChildren(root))));
         assertEquals(0, client.readReply().getErr());
         assertBounded();

@@ -36,7 +36,7 @@ class ConfigValuesTest {
             minSessionTimeout maxSessionTimeout fsync.warningthresholdms znode.container.checkIntervalMs
             znode.container.maxPerMinute znode.container.maxNeverUsedIntervalMs admin.serverPort admin.idleTimeout
             metricsProvider.httpPort electionPortBindRetry initLimit syncLimit electionAlg quorum.cnxn.threads.size
-            clientPort""";
+            multiRead.maxOps multiRead.maxResponseBytes clientPort""";
 
     private static final List<String> NUMBERS =
             List.of("-5", "0", "+03", "70000", "200000000", "2147483647", "4294967296", "0X10", "4M", "");
@@ -101,6 +101,7 @@ class ConfigValuesTest {
         "jute.maxbuffer, 100, using 1024",
         "jute.maxbuffer, 4M, The default is used: 1048575",
         "globalOutstandingLimit, 0, using 1",
+        "multiRead.maxResponseBytes, 4294967296, using 2147483647",
         "minSessionTimeout, -5, using 0",
         "quorum.cnxn.threads.size, 5000, using 1000"
     })

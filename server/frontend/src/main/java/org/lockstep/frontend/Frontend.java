@@ -146,7 +146,8 @@ public final class Frontend implements ViewListener {
         BooleanSupplier replaysEvents = () -> options().limits().eventReplay();
         positions = new EventPositions(order, clock, new PositionReports(order, clock, loop, service::isServing), replaysEvents);
         ReplayStage replays = new ReplayStage(loop, state, tasks, clock, replaysEvents, gaps, unreadBytesMax, metrics);
-        pipeline = new Pipeline(order, authenticator, sessions.expiryGuard(), admission, replies, largeReplyQueue, replays, audit, tasks, clock);
+        pipeline = new Pipeline(order, authenticator, sessions.expiryGuard(), admission, replies, largeReplyQueue, replays, audit, tasks, clock,
+                unreadBytesMax);
         bursts = new Bursts(clock, stats, slow, options, metrics);
         requests = new RequestHandler(pipeline, bursts, positions, new Backpressure(order, queueBudget), queueBudget,
                 unreadOutput, flushes, open, stats, clock, afterSockets);
@@ -157,6 +158,7 @@ public final class Frontend implements ViewListener {
         gauges.add("streamed.bytes", pipeline::streamedBytes).add("streamed.limit.bytes", MemoryShare.STREAMED_REPLIES::ofHeap);
         gauges.add("audit.percent", audit::usedPercent);
         clientMemory = new ClientMemory(state, options.limits(), open, gauges);
+        state.limitMultiReads(options.limits().multiReads());
         state.setSessionListener(sessions);
         order.setQuiet(() -> bursts.activity().isQuiet(clock.exactNanos()));
         order.setRoomMade(requests::roomMade);

@@ -7,7 +7,6 @@ import org.lockstep.state.requests.KeeperExtensions;
 import org.lockstep.state.requests.KeeperNodes;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.OpCode;
-import org.lockstep.wire.RequestType;
 
 /**
  * Tells ClickHouse's connections from the others. Both kinds send the same multiRead, but neither can decode the reply
@@ -37,12 +36,6 @@ final class KeeperClients {
         if (isKeeperClient(connection) && !connection.identities().holdsPlugged()) {
             connection.channel.allowLargeMultiReads();
         }
-    }
-
-    /** Whether the read can be answered in time slices. Those cannot wait for an authentication provider. */
-    static boolean canSlice(Request read) {
-        return (read.type() == RequestType.FILTERED_LIST || opcodeOf(read) == OpCode.KEEPER_MULTI_READ)
-                && !read.identities.holdsPlugged();
     }
 
     static void answered(Request request) {

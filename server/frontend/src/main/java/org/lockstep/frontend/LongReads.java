@@ -43,7 +43,7 @@ final class LongReads implements Stage {
         if (request.connection.queue.waitingCostlyReads() >= Pipeline.COSTLY_READS_MAX) {
             return Outcome.NOT_YET; // it could push their prepared results out of the cache
         }
-        if (request.opcode() == OpCode.MULTI_READ && KeeperClients.canSlice(request)) {
+        if (KeeperClients.opcodeOf(request) == OpCode.KEEPER_MULTI_READ && ReadStage.canSlice(request)) {
             request.plan = state.plan(OpCode.KEEPER_MULTI_READ, request.body());
             newcomers.add(new Read(request, request.plan::goOn, () -> {}));
         } else {

@@ -76,7 +76,8 @@ final class Pipeline {
             ReplayStage replays,
             Audit audit,
             BackgroundTasks tasks,
-            FrontendClock clock) {
+            FrontendClock clock,
+            long outputBytesMax) {
         this.fetches = new FetchStage(order, tasks);
         this.countFetches = new CountFetches(order);
         this.authenticator = authenticator;
@@ -88,7 +89,7 @@ final class Pipeline {
         this.largeReplyQueue = largeReplyQueue;
         this.keeper = order.state().keeperExtensions();
         this.longReads = new LongReads(order.state(), tasks);
-        this.streams = new ReplyStreams(tasks, clock);
+        this.streams = new ReplyStreams(tasks, clock, outputBytesMax);
         this.reads = new ReadStage(order, expiryGuard, replies, streams, largeReplyQueue, tasks, clock);
         this.writes = new WriteStage(order, audit, this::answerReads);
         listStages();

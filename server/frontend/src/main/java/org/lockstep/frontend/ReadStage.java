@@ -19,6 +19,7 @@ import org.lockstep.replica.view.FreshReads;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.LargeReplies;
+import org.lockstep.state.requests.MultiReadLimitException;
 import org.lockstep.state.requests.ReadPlan;
 import org.lockstep.state.requests.StreamedReply;
 import org.lockstep.wire.ErrorCode;
@@ -228,6 +229,12 @@ final class ReadStage implements Stage {
         read.suspend(); // until the connection is closed, which held output may delay
     }
 
+    /** Whether the read can be answered in time slices. Those cannot wait for an authentication provider. */
+    static boolean canSlice(Request read) {
+        return (read.type() == RequestType.FILTERED_LIST || read.type() == RequestType.MULTI_READ)
+                && !read.identities.holdsPlugged();
+    }
+
     private boolean readInSlices(Request read, ReadPlan plan) {
         if (streams.waitsForHugeRead(read)) {
             return false;
@@ -265,8 +272,11 @@ final class ReadStage implements Stage {
                     large);
         } catch (MalformedRecordException e) {
             return ErrorCode.MARSHALLING_ERROR;
+        } catch (MultiReadLimitException e) {
+            connection.logRefusal(Refusal.ANSWER_SIZE, requireNonNull(e.getMessage()));
+            return ErrorCode.BAD_ARGUMENTS;
         } catch (RecordTooLargeException e) {
-            if (KeeperClients.canSlice(read)) {
+            if (canSlice(read)) {
                 read.plan = state.plan(KeeperClients.opcodeOf(read), read.body());
             } else {
                 logTooLarge(read, e);

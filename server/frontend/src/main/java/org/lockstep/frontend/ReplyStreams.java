@@ -15,6 +15,7 @@ import org.lockstep.state.Turn;
 import org.lockstep.state.requests.StreamedReply;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.Refusal;
 
 /**
@@ -27,8 +28,8 @@ final class ReplyStreams implements BackgroundTasks.Task {
     /** Each open listing slows down the writes to its znode, so further reads wait. */
     static final int OPEN_MAX = 64;
 
-    /** A read cannot wait if its connection has a later write in flight. */
-    private static final int OPEN_MAX_BEFORE_WRITES = 4 * OPEN_MAX;
+    /** A read cannot wait if its connection has a later write in flight, so the limit is then this much higher. */
+    private static final int FACTOR_BEFORE_WRITES = 4;
 
     /**
      * Sliced reads with requests of this size run one after the other. They share one thread anyway, and side by side
@@ -40,34 +41,48 @@ final class ReplyStreams implements BackgroundTasks.Task {
     private static final long HUGE_WAIT_NANOS = 6_000_000_000L;
 
     private static final int CHUNK_BYTES = 256 << 10;
+    /** What the buffers of a stream take while its client does not read. */
+    private static final int STALLED_BYTES = 4 * CHUNK_BYTES;
+
     private static final int HEADER_BYTES = 2 * Integer.BYTES + Long.BYTES;
 
     private final BackgroundTasks tasks;
     private final FrontendClock clock;
     private final List<Stream> streams = new ArrayList<>();
-    private final Set<Connection> waiting = new LinkedHashSet<>();
+    /** Any client can send many large multiReads in ZooKeeper's form, so they must not keep other replies waiting. */
+    private final Pool multiReads;
+
+    private final Pool others = new Pool(OPEN_MAX);
     private final JuteWriter chunk = new JuteWriter();
 
-    ReplyStreams(BackgroundTasks tasks, FrontendClock clock) {
+    /** @param outputBytesMax the limit on all clients' unsent output, of which multiReads get a quarter */
+    ReplyStreams(BackgroundTasks tasks, FrontendClock clock, long outputBytesMax) {
         this.tasks = tasks;
         this.clock = clock;
+        this.multiReads = new Pool((int) Math.max(2, Math.min(OPEN_MAX, outputBytesMax / 4 / STALLED_BYTES)));
+    }
+
+    private Pool poolOf(Request read) {
+        return read.plan != null && KeeperClients.opcodeOf(read) == OpCode.MULTI_READ ? multiReads : others;
     }
 
     /** Takes over {@code reply}. If it returns false, the read is to be repeated when the connection is resumed. */
     boolean send(Request read, long zxid, StreamedReply reply) {
         Connection connection = read.connection;
-        if (streams.size() >= OPEN_MAX && connection.queue.writesInFlight() == 0) {
+        Pool pool = poolOf(read);
+        if (pool.open >= pool.openMax && connection.queue.writesInFlight() == 0) {
             reply.close();
-            waiting.add(connection);
+            pool.waiting.add(connection);
             return false;
         }
-        if (streams.size() >= OPEN_MAX_BEFORE_WRITES) {
+        if (pool.open >= FACTOR_BEFORE_WRITES * pool.openMax) {
             reply.close();
             connection.close(Refusal.UNREAD_OUTPUT, "too many large responses are being sent");
             return false;
         }
-        waiting.remove(connection);
-        streams.add(new Stream(read, zxid, reply));
+        pool.waiting.remove(connection);
+        pool.open++;
+        streams.add(new Stream(read, zxid, reply, pool));
         clock.requestTick();
         connection.channel.stats().lastReplyBytes = 0; // the stream counts its size once that is known
         wake();
@@ -76,12 +91,14 @@ final class ReplyStreams implements BackgroundTasks.Task {
 
     /** To be asked before a sliced read is opened. If it must wait, its connection will be resumed. */
     boolean waitsForHugeRead(Request read) {
+        Pool pool = poolOf(read);
         boolean waits = read.length() >= HUGE_REQUEST_BYTES
                 && read.connection.queue.writesInFlight() == 0
                 && clock.exactNanos() - read.receivedNanos() < HUGE_WAIT_NANOS
-                && streams.stream().anyMatch(stream -> stream.requestBytes >= HUGE_REQUEST_BYTES);
+                && streams.stream()
+                        .anyMatch(stream -> stream.pool == pool && stream.requestBytes >= HUGE_REQUEST_BYTES);
         if (waits) {
-            waiting.add(read.connection);
+            pool.waiting.add(read.connection);
         }
         return waits;
     }
@@ -117,36 +134,31 @@ final class ReplyStreams implements BackgroundTasks.Task {
     private void remove(Stream stream) {
         stream.reply.close();
         if (streams.remove(stream)) {
+            stream.pool.open--;
             stream.connection.channel.countKeptRequest(-stream.requestBytes);
         }
-        resumeWaiting();
-    }
-
-    private void resumeWaiting() {
-        Iterator<Connection> next = waiting.iterator();
-        for (int free = OPEN_MAX - streams.size(); free > 0 && next.hasNext(); free--) {
-            next.next().resumeLater();
-            next.remove();
-        }
+        stream.pool.resumeWaiting();
     }
 
     /** Closes the connections whose reply cannot be finished. */
     void tick() {
-        if (streams.isEmpty() && waiting.isEmpty()) {
+        if (streams.isEmpty() && multiReads.waiting.isEmpty() && others.waiting.isEmpty()) {
             return;
         }
         clock.requestTick();
         for (Stream stream : List.copyOf(streams)) {
             stream.closeIfStuck(clock.nowMillis());
         }
-        resumeWaiting();
+        multiReads.resumeWaiting();
+        others.resumeWaiting();
         if (firstReady() != null) {
             wake();
         }
     }
 
     void closed(Connection connection) {
-        waiting.remove(connection);
+        multiReads.waiting.remove(connection);
+        others.waiting.remove(connection);
         for (Stream stream : List.copyOf(streams)) {
             if (stream.connection == connection) {
                 remove(stream);
@@ -154,7 +166,27 @@ final class ReplyStreams implements BackgroundTasks.Task {
         }
     }
 
+    /** The open replies of one kind, and the connections that wait for one of them to end. */
+    private static final class Pool {
+        private final int openMax;
+        private final Set<Connection> waiting = new LinkedHashSet<>();
+        private int open;
+
+        Pool(int openMax) {
+            this.openMax = openMax;
+        }
+
+        void resumeWaiting() {
+            Iterator<Connection> next = waiting.iterator();
+            for (int free = openMax - open; free > 0 && next.hasNext(); free--) {
+                next.next().resumeLater();
+                next.remove();
+            }
+        }
+    }
+
     private final class Stream {
+        private final Pool pool;
         private final Connection connection;
         private final int xid;
         private final long zxid;
@@ -167,7 +199,8 @@ final class ReplyStreams implements BackgroundTasks.Task {
         private boolean headerSent;
         private long writableMillis = clock.nowMillis();
 
-        Stream(Request read, long zxid, StreamedReply reply) {
+        Stream(Request read, long zxid, StreamedReply reply, Pool pool) {
+            this.pool = pool;
             this.connection = read.connection;
             this.xid = read.xid();
             this.zxid = zxid;
@@ -206,6 +239,10 @@ final class ReplyStreams implements BackgroundTasks.Task {
                         "the response exceeds the protocol's limit of 2 GiB; read fewer znodes at once"
                                 + " (in ClickHouse, lower max_block_size)");
             }
+            String refusal = reply.refusal();
+            if (refusal != null) {
+                connection.logRefusal(Refusal.ANSWER_SIZE, refusal);
+            }
             if (reply.hasRefusedWatch()) {
                 connection.logRefusal(Refusal.WATCHES, ReadStage.NO_ROOM_FOR_WATCHES);
             }
@@ -221,7 +258,7 @@ final class ReplyStreams implements BackgroundTasks.Task {
                 connection.close(
                         Refusal.UNREAD_OUTPUT,
                         "large responses have reached their memory limit, and its own held the most; raise the heap,"
-                                + " or lower ClickHouse's max_block_size");
+                                + " or read less at once (in ClickHouse, lower max_block_size)");
             } else if (connection.channel.isWritable()) {
                 writableMillis = nowMillis;
             } else if (nowMillis - writableMillis > connection.session().timeoutMillis()) {

@@ -1,6 +1,7 @@
 package org.lockstep.frontend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.frontend.RawClient.getBody;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.lockstep.state.MultiReadLimits;
 import org.lockstep.state.StateOptions;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
@@ -25,7 +27,7 @@ class LargeMultiReadTest {
     private static final int STAT_BYTES = 68;
     /** So many parts exceed {@code jute.maxbuffer}. */
     private static final int MANY = 80_000;
-    /** Forty of these exceed the limit on a reply, and any socket buffer. */
+    /** Forty of these are too many for a reply in one piece, and exceed any socket buffer. */
     private static final String LARGE = "x".repeat(500_000);
 
     private final List<RawClient> clients = new ArrayList<>();
@@ -223,9 +225,41 @@ class LargeMultiReadTest {
     }
 
     @Test
+    void zooKeepersKeysDoNotLimitClickHouse() throws Exception {
+        rig.run(() -> server.state.limitMultiReads(new MultiReadLimits(1, 1)));
+        RawClient clickHouse = connectClickHouse();
+        for (int count : new int[] {2, 2000}) { // in one step, and in slices
+            clickHouse.ask(OpCode.MULTI_READ, reads(count, false));
+            assertAllAre("d", count, clickHouse.answer());
+        }
+    }
+
+    @Test
+    void stalledMultiReadsDoNotKeepOtherStreamedRepliesWaiting() throws Exception {
+        ordinary.call(OpCode.SET_DATA, setBody("/a", LARGE));
+        long openMax = FrontendRig.UNREAD_BYTES_MAX / 4 / (1 << 20);
+        for (int i = 0; i < openMax; i++) {
+            RawClient stalled = connect();
+            stalled.ask(OpCode.MULTI_READ, reads(40, false));
+            awaitInput(stalled);
+        }
+        RawClient waiting = connect();
+        waiting.ask(OpCode.MULTI_READ, reads(40, false));
+        server.awaitQueued(waiting, 1);
+
+        RawClient clickHouse = connectClickHouse();
+        clickHouse.ask(OpCode.MULTI_READ, reads(40, false));
+        assertAllAre(LARGE, 40, clickHouse.answer());
+
+        assertFalse(hasInput(waiting));
+        clients.get(1).abort();
+        assertAllAre(LARGE, 40, waiting.answer());
+    }
+
+    @Test
     void otherRequestsAndOtherClientsKeepTheirLimits() throws Exception {
         ordinary.call(OpCode.SET_DATA, setBody("/a", LARGE));
-        assertEquals(ErrorCode.MARSHALLING_ERROR, ordinary.call(OpCode.MULTI_READ, reads(40, false)));
+        assertEquals(ErrorCode.BAD_ARGUMENTS, ordinary.call(OpCode.MULTI_READ, reads(140, false)));
         assertEquals(1, server.frontend.refusals().count(Refusal.ANSWER_SIZE));
 
         assertDisconnects(ordinary, OpCode.MULTI_READ, reads(MANY, false));

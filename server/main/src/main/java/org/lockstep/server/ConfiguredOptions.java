@@ -18,7 +18,8 @@ final class ConfiguredOptions {
                 config.handshakeTimeoutMillis(), config.digestAuthEnabled(), config.digestAlgorithm(), config.superDigest(),
                 config.readOnlyModeEnabled(),
                 ClientLimits.of(config.maxIdentities(), config.maxAclEntries(), config.watchBytes(),
-                        config.ephemeralBytes()).withEventReplay(config.eventReplay(), config.expireOnEventGap()),
+                        config.ephemeralBytes()).withEventReplay(config.eventReplay(), config.expireOnEventGap())
+                        .withMultiReads(config.multiReadMaxOps(), config.multiReadMaxResponseBytes()),
                 new AuthRules(config.requiredAuthSchemes(), config.saslFailedClientsAllowed(),
                         config.saslSuperUsers(), config.ensembleNames(), config.certificateRules().pluggedScheme()),
                 config.topSamplesPerSecond(), config.slowRequestMillis(), passwords(config), config.throttles());

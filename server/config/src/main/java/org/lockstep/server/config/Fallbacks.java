@@ -26,6 +26,8 @@ final class Fallbacks {
             Setting.THROTTLE_WAIT_TIME,
             Setting.LARGE_REQUEST_THRESHOLD,
             Setting.LARGE_REQUEST_MAX_BYTES,
+            Setting.MULTI_READ_MAX_OPS,
+            Setting.MULTI_READ_MAX_RESPONSE_BYTES,
             Setting.ADMIN_IDLE_TIMEOUT,
             Setting.PEER_PORT_ATTEMPTS,
             Setting.QUORUM_PORT_UNIFICATION,
@@ -43,6 +45,7 @@ final class Fallbacks {
     /** A number below the range becomes the minimum. */
     private static final Set<Setting> TO_MINIMUM = EnumSet.of(
             Setting.LISTEN_BACKLOG,
+            Setting.MULTI_READ_MAX_RESPONSE_BYTES,
             Setting.GLOBAL_OUTSTANDING_LIMIT,
             Setting.JUTE_MAX_BUFFER,
             Setting.HANDSHAKES,
@@ -51,6 +54,7 @@ final class Fallbacks {
     /** A number above the range becomes the maximum. */
     private static final Set<Setting> TO_MAXIMUM = EnumSet.of(
             Setting.TICK_TIME,
+            Setting.MULTI_READ_MAX_RESPONSE_BYTES,
             Setting.GLOBAL_OUTSTANDING_LIMIT,
             Setting.JUTE_MAX_BUFFER,
             Setting.HANDSHAKES,

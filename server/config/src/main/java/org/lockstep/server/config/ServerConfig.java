@@ -538,6 +538,16 @@ public final class ServerConfig {
         return (Integer) values.get(Setting.MAX_ACL_ENTRIES);
     }
 
+    /** 0 for no limit. */
+    public int multiReadMaxOps() {
+        return (Integer) values.get(Setting.MULTI_READ_MAX_OPS);
+    }
+
+    /** Below 1 for no limit. */
+    public int multiReadMaxResponseBytes() {
+        return (Integer) values.get(Setting.MULTI_READ_MAX_RESPONSE_BYTES);
+    }
+
     public boolean expireOnEventGap() {
         return (Boolean) values.get(Setting.EXPIRE_ON_EVENT_GAP);
     }

@@ -110,6 +110,10 @@ public enum Setting {
         "Requests above this size count toward `largeRequestMaxBytes`"),
     LARGE_REQUEST_MAX_BYTES(CLIENTS, "largeRequestMaxBytes", bytes(1, 1L << 40), "100m", RESTART,
         "Maximum total size of unanswered large requests"),
+    MULTI_READ_MAX_OPS(CLIENTS, "multiRead.maxOps", limit(), "0", RESTART,
+        "Maximum operations in one [`multiRead`](compatibility.md#large-responses). ZooKeeper's default is 1000"),
+    MULTI_READ_MAX_RESPONSE_BYTES(CLIENTS, "multiRead.maxResponseBytes", number(-1, Integer.MAX_VALUE), "67108864", RESTART,
+        "Maximum bytes of data and child names that one `multiRead` returns. 0 or -1: unlimited"),
     READS(CLIENTS, "reads", either("local", "linearizable"), "linearizable", RESTART,
         "[Read consistency](compatibility.md#read-consistency) at this server. `local` reads wait for no write, and may be stale"),
 

@@ -113,6 +113,7 @@ class SettingsFilesTest {
         | A listing or a znode's data | 3% of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
         | Watches that `restart --keep-clients` passes on | About 2 million per GB of heap, and a quarter of what is left for one client | The other clients reconnect |
         | Concurrent streamed responses | 64 | Further ones wait |
+        | Concurrent streamed `multiRead` responses in ZooKeeper's form, in addition | One per 17 MB of heap, at most 64 | Further ones wait |
         | Admin and `/metrics` connections | 200 | The longest idle one is closed, so health checks get through |
         | A server's in-flight writes of 16 KiB or more | 2 MiB; multis count four times | They queue, one per connection; other clients' smaller writes pass |
         | A server's in-flight multis | 256 KiB | They queue, because applying one blocks other writes |

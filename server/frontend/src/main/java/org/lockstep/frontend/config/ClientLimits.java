@@ -1,6 +1,7 @@
 package org.lockstep.frontend.config;
 
 import org.lockstep.state.HeapShare;
+import org.lockstep.state.MultiReadLimits;
 import org.lockstep.wire.MemoryShare;
 
 /**
@@ -12,9 +13,10 @@ import org.lockstep.wire.MemoryShare;
  * @param keptPaths heap for the paths of ephemerals and of other nodes that are always in memory
  * @param eventReplay whether a client that reconnects gets the events that its persistent watches missed
  * @param expireOnEventGap whether a session expires if a replay cannot send all that its watches missed
+ * @param multiReads what one multiRead may ask for
  */
 public record ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watches, HeapShare keptPaths,
-        boolean eventReplay, boolean expireOnEventGap) {
+        boolean eventReplay, boolean expireOnEventGap, MultiReadLimits multiReads) {
     /** What an identity may take on average. All of them travel with each request that is ordered. */
     private static final int IDENTITY_BYTES = 256;
 
@@ -24,11 +26,16 @@ public record ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watch
     public static final ClientLimits DEFAULTS = of(64, 1000, DEFAULT_BYTES, DEFAULT_BYTES);
 
     public ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watches, HeapShare keptPaths) {
-        this(maxIdentities, maxAclEntries, watches, keptPaths, true, false);
+        this(maxIdentities, maxAclEntries, watches, keptPaths, true, false, MultiReadLimits.DEFAULTS);
     }
 
     public ClientLimits withEventReplay(boolean isOn, boolean expiresOnGap) {
-        return new ClientLimits(maxIdentities, maxAclEntries, watches, keptPaths, isOn, expiresOnGap);
+        return new ClientLimits(maxIdentities, maxAclEntries, watches, keptPaths, isOn, expiresOnGap, multiReads);
+    }
+
+    public ClientLimits withMultiReads(int maxOps, int maxResponseBytes) {
+        return new ClientLimits(maxIdentities, maxAclEntries, watches, keptPaths, eventReplay, expireOnEventGap,
+                new MultiReadLimits(maxOps, maxResponseBytes));
     }
 
     /** One connection may have half of the {@code watchBytes}, one session at most three quarters of the {@code ephemeralBytes}. */

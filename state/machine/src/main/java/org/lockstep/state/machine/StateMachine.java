@@ -12,6 +12,7 @@ import org.lockstep.state.AclList;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Command;
 import org.lockstep.state.HeapShare;
+import org.lockstep.state.MultiReadLimits;
 import org.lockstep.state.StateBase;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.Turn;
@@ -155,6 +156,11 @@ public final class StateMachine {
      */
     public void showMembership(byte[] text, long version, boolean hidesStored) {
         reads.showMembership(text, version, hidesStored);
+    }
+
+    /** Bounds multiReads in ZooKeeper's form. {@link #read} throws a {@code MultiReadLimitException} for one above the limits. */
+    public void limitMultiReads(MultiReadLimits limits) {
+        reads.limitMultiReads(limits);
     }
 
     /** Bounds the heap that the watches of this server's connections take; what is above is refused with BADARGUMENTS. */
@@ -378,7 +384,7 @@ public final class StateMachine {
     /**
      * Begins to plan a read for {@link #readInSlices}.
      *
-     * @param opcode that of a filtered list, or of a multiRead in Keeper's form
+     * @param opcode that of a filtered list, or of a multiRead in either form
      * @param record kept
      */
     public ReadPlan plan(int opcode, byte[] record) {
@@ -386,8 +392,9 @@ public final class StateMachine {
     }
 
     /**
-     * Answers a read of any size as of now, and sets its watches. Keeper's extensions must be active, no half-applied request may be
+     * Answers a read of any size as of now, and sets its watches. No half-applied request may be
      * {@linkplain #isInTheWayOf in its way}, and the identities must need no authentication provider.
+     * Keeper's forms need its extensions to be active.
      */
     public StreamedReply readInSlices(ReadPlan plan, Identities identities, Watcher watcher, LargeReplies large)
             throws MalformedRecordException {

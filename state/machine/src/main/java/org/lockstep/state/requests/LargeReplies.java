@@ -62,6 +62,11 @@ public final class LargeReplies {
         return inlineBytesMax < Integer.MAX_VALUE && insertions.size() < PARTS_PER_REPLY_MAX;
     }
 
+    /** Whether the current read has left a part out. */
+    boolean isStreaming() {
+        return !insertions.isEmpty();
+    }
+
     boolean shouldStream(long bytes) {
         return bytes > inlineBytesMax && canStream();
     }
@@ -139,6 +144,10 @@ public final class LargeReplies {
     /** What the open replies keep alive. */
     public long heapBytes() {
         return heapBytes;
+    }
+
+    boolean isHalfFull() {
+        return heapBytes >= heapBytesMax / 2;
     }
 
     void charge(long bytes) {

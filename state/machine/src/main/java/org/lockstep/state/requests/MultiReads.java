@@ -1,6 +1,7 @@
 package org.lockstep.state.requests;
 
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.state.MultiReadLimits;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.acl.PluggedSchemes;
 import org.lockstep.state.watches.Watcher;
@@ -13,8 +14,8 @@ import org.lockstep.wire.RecordTooLargeException;
 
 /**
  * Answers a multiRead, in ZooKeeper's form or in ClickHouse Keeper's. Keeper's form allows more kinds of parts, sets
- * their watches, and reports a failed part differently. This class answers in one step; see {@link SlicedRead}
- * for Keeper's large requests.
+ * their watches, and reports a failed part differently. This class answers in one step. If that would take too long,
+ * it throws a {@link RecordTooLargeException}, and the request is for a {@link SlicedRead}.
  */
 @NullMarked
 final class MultiReads {
@@ -22,6 +23,10 @@ final class MultiReads {
     private static final int MAX_REPLY_BYTES = 16 << 20;
     /** A filtered list may examine many children and return none, so each counts as this much of the reply. */
     private static final int BYTES_PER_EXAMINED_CHILD = 8;
+    /** What the result of a getChildren takes besides the names: its header and their count. */
+    private static final int LISTING_OVERHEAD_BYTES = 9 + Integer.BYTES;
+    /** What the result of a getData takes besides the data: its header, the length and the Stat. */
+    private static final int DATA_OVERHEAD_BYTES = LISTING_OVERHEAD_BYTES + 68;
 
     private final Reads reads;
     private final FilteredLists filteredLists;
@@ -37,6 +42,7 @@ final class MultiReads {
 
     int execute(
             boolean keeperForm,
+            MultiReadLimits limits,
             Identities identities,
             JuteReader in,
             Watcher watcher,
@@ -45,20 +51,30 @@ final class MultiReads {
             throws MalformedRecordException {
         int start = out.length();
         long examinedBefore = filteredLists.examinedChildren();
+        long responseBytes = 0;
         for (int number = 0; decodePart(part, in, keeperForm); number++) {
             plugged.beginPart(number);
-            part.watch &= keeperForm;
             int partStart = out.length();
-            MultiWrites.writeHeader(out, resultType(part.opcode), false, ErrorCode.OK);
+            writeHeader(out, part, ErrorCode.OK);
             int error = reads.answer(part, identities, watcher, out, part.opcode == OpCode.GET_DATA ? null : large);
             if (error != ErrorCode.OK) {
                 out.truncate(partStart);
-                writeFailure(keeperForm, error, out);
+                writeFailure(keeperForm, part, error, out);
+            }
+            int overhead = part.opcode == OpCode.GET_DATA ? DATA_OVERHEAD_BYTES : LISTING_OVERHEAD_BYTES;
+            responseBytes += Math.max(0, out.length() - partStart - overhead);
+            String refusal = limits.refusal(number + 1, responseBytes);
+            if (refusal != null) {
+                throw new MultiReadLimitException(refusal);
+            }
+            if (large.isStreaming() && limits.countsStreamedListings() && !identities.holdsPlugged()) {
+                throw new RecordTooLargeException("a listing has to be measured first");
             }
             long examined = filteredLists.examinedChildren() - examinedBefore;
             if (out.length() - start + (number == 0 ? 0 : examined * BYTES_PER_EXAMINED_CHILD) > MAX_REPLY_BYTES) {
                 throw new RecordTooLargeException(
-                        "a multiRead may return " + MAX_REPLY_BYTES + " bytes; read fewer znodes with each");
+                        "with an identity from an authentication provider, a multiRead may return " + MAX_REPLY_BYTES
+                                + " bytes; read fewer znodes with each");
             }
         }
         writeEnd(out);
@@ -71,10 +87,11 @@ final class MultiReads {
         if (found && !isAllowed(part.opcode, keeperForm)) {
             throw new MalformedRecordException("request type " + part.opcode + " in a multiRead");
         }
+        part.watch &= keeperForm;
         return found;
     }
 
-    static void writeKeeperHeader(JuteWriter out, ReadRequest part, int error) {
+    static void writeHeader(JuteWriter out, ReadRequest part, int error) {
         MultiWrites.writeHeader(out, resultType(part.opcode), false, error);
     }
 
@@ -94,9 +111,9 @@ final class MultiReads {
         return opcode == OpCode.FILTERED_LIST ? OpCode.GET_CHILDREN2 : opcode;
     }
 
-    private void writeFailure(boolean keeperForm, int error, JuteWriter out) {
+    static void writeFailure(boolean keeperForm, ReadRequest part, int error, JuteWriter out) {
         if (keeperForm) {
-            writeKeeperHeader(out, part, error);
+            writeHeader(out, part, error);
         } else {
             MultiWrites.writeHeader(out, OpCode.ERROR, false, error);
             out.writeInt(error);

@@ -3,6 +3,7 @@ package org.lockstep.state.requests;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.state.MultiReadLimits;
 import org.lockstep.state.Turn;
 import org.lockstep.state.cache.ReadScope;
 import org.lockstep.state.cache.ReadScope.Need;
@@ -26,6 +27,7 @@ public final class ReadPlan {
     static final int CHILD_WATCH = 1 << 2;
 
     final ReadScope scope;
+    final MultiReadLimits limits;
     /** By path, the kinds of watches that have yet to be set. */
     final Map<String, Integer> unsetWatches = new HashMap<>();
     /** The current part. */
@@ -37,8 +39,9 @@ public final class ReadPlan {
     private boolean done;
     private boolean malformed;
 
-    /** @param opcode that of a filtered list, or of a multiRead in Keeper's form */
-    ReadPlan(int opcode, byte[] record, ReadRequest part) {
+    /** @param opcode that of a filtered list, or of a multiRead in either form */
+    ReadPlan(int opcode, byte[] record, ReadRequest part, MultiReadLimits limits) {
+        this.limits = limits;
         this.opcode = opcode;
         this.record = record;
         this.part = part;
@@ -92,7 +95,11 @@ public final class ReadPlan {
     }
 
     boolean isMulti() {
-        return opcode == OpCode.KEEPER_MULTI_READ;
+        return opcode != OpCode.FILTERED_LIST;
+    }
+
+    boolean isKeeperForm() {
+        return opcode != OpCode.MULTI_READ;
     }
 
     void rewind() {
@@ -102,7 +109,7 @@ public final class ReadPlan {
     /** Decodes the next {@link #part}. Returns false at the end. */
     boolean nextPart() throws MalformedRecordException {
         if (isMulti()) {
-            return MultiReads.decodePart(part, in, true);
+            return MultiReads.decodePart(part, in, isKeeperForm());
         }
         if (in.position() > 0) {
             return false;

@@ -7,6 +7,7 @@ import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.state.AclList;
+import org.lockstep.state.MultiReadLimits;
 import org.lockstep.state.Node;
 import org.lockstep.state.Owner;
 import org.lockstep.state.Turn;
@@ -50,6 +51,7 @@ public final class Reads {
     private final FilteredLists filteredLists;
     private final MultiReads multiReads;
     private final ReadRequest request;
+    private MultiReadLimits multiReadLimits = MultiReadLimits.DEFAULTS;
     private byte[] membership;
     private long membershipVersion;
     private boolean hidesStoredMembership;
@@ -72,6 +74,15 @@ public final class Reads {
         membershipVersion = version;
     }
 
+    /** As {@code StateMachine.limitMultiReads}. */
+    public void limitMultiReads(MultiReadLimits limits) {
+        multiReadLimits = limits;
+    }
+
+    private MultiReadLimits limitsOf(int opcode) {
+        return opcode == OpCode.MULTI_READ ? multiReadLimits : MultiReadLimits.NONE;
+    }
+
     /** What a client is shown of a node: itself, but for {@code /zookeeper/config} as long as no request gave it data. */
     Node shown(Entry entry) {
         Node node = entry.node();
@@ -89,7 +100,7 @@ public final class Reads {
             return ErrorCode.UNIMPLEMENTED;
         }
         if (opcode == OpCode.MULTI_READ || opcode == OpCode.KEEPER_MULTI_READ) {
-            return multiReads.execute(needsKeeper, identities, in, watcher, out, large);
+            return multiReads.execute(needsKeeper, limitsOf(opcode), identities, in, watcher, out, large);
         }
         request.decode(opcode, in);
         return answer(request, identities, watcher, out, large);
@@ -119,14 +130,15 @@ public final class Reads {
 
     /** As {@code StateMachine.plan}. */
     public ReadPlan plan(int opcode, byte[] record) {
-        return new ReadPlan(opcode, record, newRequest());
+        return new ReadPlan(opcode, record, newRequest(), limitsOf(opcode));
     }
 
     /** As {@code StateMachine.readInSlices}. */
     public StreamedReply readInSlices(ReadPlan plan, Identities identities, Watcher watcher, LargeReplies large)
             throws MalformedRecordException {
         plan.finish();
-        return large.open(costChanged -> new SlicedRead(this, store.overlay, watches, plan, identities, watcher, costChanged));
+        return large.open(costChanged ->
+                new SlicedRead(this, store.overlay, watches, plan, identities, watcher, costChanged, large::isHalfFull));
     }
 
     /** For a client whose identities need no authentication provider. */

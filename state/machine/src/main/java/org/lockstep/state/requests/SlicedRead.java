@@ -2,6 +2,7 @@ package org.lockstep.state.requests;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.state.Node;
@@ -19,7 +20,7 @@ import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
 
 /**
- * The reply to a multiRead in Keeper's form, or to a filtered list, of any size. It goes through the request twice in
+ * The reply to a multiRead in either form, or to a filtered list, of any size. It goes through the request twice in
  * time slices, to measure the reply and to write it. Both passes read one {@link TreeSnapshot}.
  *
  * <p>A watch is set when the first pass reaches it, or just before its znode changes if that comes first. Either way
@@ -36,11 +37,17 @@ final class SlicedRead implements ReplyPart {
     private final Identities identities;
     private final Watcher watcher;
     private final TreeSnapshot snapshot;
+    private final BooleanSupplier memoryIsShort;
     /** By path, the kinds of watches for which there was no memory. */
     private final Map<String, Integer> refusedWatches = new HashMap<>();
 
     private long length;
     private long writtenBytes;
+
+    // What counts against the plan's limits, and why they are exceeded.
+    private int measuredOps;
+    private long responseBytes;
+    private @Nullable String refusal;
 
     // The result of the current part is its head, its body if it has one, and its tail.
     private final JuteWriter head = new JuteWriter();
@@ -57,7 +64,9 @@ final class SlicedRead implements ReplyPart {
             ReadPlan plan,
             Identities identities,
             Watcher watcher,
-            Runnable costChanged) {
+            Runnable costChanged,
+            BooleanSupplier memoryIsShort) {
+        this.memoryIsShort = memoryIsShort;
         this.reads = reads;
         this.overlay = overlay;
         this.watches = watches;
@@ -69,7 +78,15 @@ final class SlicedRead implements ReplyPart {
 
     /** The error for the reply's header, once it is measured. */
     int error() {
+        if (refusal != null) {
+            return ErrorCode.BAD_ARGUMENTS;
+        }
         return plan.isMulti() ? ErrorCode.OK : error;
+    }
+
+    @Nullable
+    String refusal() {
+        return refusal;
     }
 
     boolean hasRefusedWatch() {
@@ -83,7 +100,12 @@ final class SlicedRead implements ReplyPart {
                 return false;
             }
             length += head.length() + (body == null ? 0 : body.length()) + tail.length();
+            responseBytes += body == null ? 0 : body.length() - (body instanceof SnapshotListing ? Integer.BYTES : 0);
             endPart();
+            refusal = plan.limits.refusal(++measuredOps, responseBytes);
+            if (refusal != null) {
+                return true;
+            }
             if (turn.isOver(0)) {
                 return false;
             }
@@ -196,15 +218,20 @@ final class SlicedRead implements ReplyPart {
         error = code;
         head.reset();
         tail.reset();
-        if (plan.isMulti()) {
-            MultiReads.writeKeeperHeader(head, plan.part, code);
+        if (plan.isMulti() && code == ErrorCode.OK) {
+            MultiReads.writeHeader(head, plan.part, code);
+        } else if (plan.isMulti()) {
+            MultiReads.writeFailure(plan.isKeeperForm(), plan.part, code, head);
         }
     }
 
     private void succeed(ReadRequest part, Entry entry) {
         beginResult(ErrorCode.OK);
         Node node = reads.shown(entry);
-        if (part.opcode == OpCode.GET_DATA) {
+        if (part.opcode == OpCode.GET_DATA && node == entry.node() && node.dataLength() >= SnapshotData.BYTES_MIN) {
+            head.writeInt(node.dataLength());
+            body = new SnapshotData(snapshot, entry, memoryIsShort);
+        } else if (part.opcode == OpCode.GET_DATA) {
             byte[] data = node.readData();
             head.writeInt(data == null ? -1 : data.length);
             body = data == null ? null : new ReplyPart.Bytes(data, 0, data.length);

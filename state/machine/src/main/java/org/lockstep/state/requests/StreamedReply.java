@@ -47,6 +47,11 @@ public final class StreamedReply {
         return slicedRead == null ? ErrorCode.OK : slicedRead.error();
     }
 
+    /** Why the read exceeds its limits, or null. Known once the reply is measured. */
+    public @Nullable String refusal() {
+        return slicedRead == null ? null : slicedRead.refusal();
+    }
+
     /** Whether a watch has been refused for lack of memory since the read began. */
     public boolean hasRefusedWatch() {
         return slicedRead != null && slicedRead.hasRefusedWatch();

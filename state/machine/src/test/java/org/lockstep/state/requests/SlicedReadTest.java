@@ -1,5 +1,6 @@
 package org.lockstep.state.requests;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,11 +17,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.HeapShare;
+import org.lockstep.state.MultiReadLimits;
 import org.lockstep.state.Turn;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.requests.KeeperRequests.Part;
@@ -237,6 +240,76 @@ class SlicedReadTest {
                 .toList();
         assertThrows(RecordTooLargeException.class, () -> begin(tooMany));
         assertEquals(0, rig.machine.watchCount());
+    }
+
+    /** The response counts 100 bytes of data and 7 for the child's name. */
+    private byte[] zooKeeperRequest() {
+        rig.create("/a", "x".repeat(100));
+        rig.create("/a/one", null);
+        rig.create("/closed", "secret", everybody(Perms.ADMIN), 0);
+        return multi(List.of(
+                        read(OpCode.GET_DATA, "/a", true),
+                        read(OpCode.GET_CHILDREN, "/a", true),
+                        read(OpCode.GET_DATA, "/a/one", false),
+                        read(OpCode.GET_CHILDREN, "/a/one", false),
+                        read(OpCode.GET_DATA, "/closed", false),
+                        read(OpCode.GET_CHILDREN, "/missing", false)))
+                .body();
+    }
+
+    @Test
+    void zooKeepersFormIsTheSameInSlicesAndSetsNoWatches() throws Exception {
+        byte[] request = zooKeeperRequest();
+        rig.machine.limitMultiReads(new MultiReadLimits(6, 107));
+        byte[] expected = rig.read(OpCode.MULTI_READ, request, watcher).body();
+
+        Sender sender = new Sender(begin(OpCode.MULTI_READ, request));
+
+        assertArrayEquals(expected, sender.finish(() -> rig.set("/a", "later", -1)));
+        assertEquals(0, rig.machine.watchCount());
+        byte[] keeperOnly = multi(List.of(read(OpCode.EXISTS, "/a", false))).body();
+        assertThrows(MalformedRecordException.class, () -> begin(OpCode.MULTI_READ, keeperOnly));
+    }
+
+    @Test
+    void limitsAreTheSameInOneStepAndInSlices() throws Exception {
+        byte[] request = zooKeeperRequest();
+        for (MultiReadLimits limits : List.of(new MultiReadLimits(5, 0), new MultiReadLimits(0, 106))) {
+            rig.machine.limitMultiReads(limits);
+            Exception refusal =
+                    assertThrows(MultiReadLimitException.class, () -> rig.read(OpCode.MULTI_READ, request, watcher));
+
+            StreamedReply reply = begin(OpCode.MULTI_READ, request);
+
+            assertTrue(reply.measure(Turn.ENDLESS));
+            assertEquals(ErrorCode.BAD_ARGUMENTS, reply.error());
+            assertEquals(refusal.getMessage(), reply.refusal());
+        }
+    }
+
+    @Test
+    void repliesThatWaitForTheirClientsNeedNotHoldTheirData() throws Exception {
+        large = new LargeReplies(100, 200_000);
+        String data = IntStream.range(0, 10_000).mapToObj(Integer::toString).collect(Collectors.joining());
+        rig.create("/a", data);
+        rig.checkpoint();
+        byte[] request = multi(List.of(read(OpCode.GET_DATA, "/a", false))).body();
+        byte[] expected = rig.read(OpCode.MULTI_READ, request, watcher).body();
+        List<Sender> senders = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            Sender sender = new Sender(begin(OpCode.MULTI_READ, request));
+            while (sender.sent.length() == 0 && !sender.done) {
+                sender.sendSlice();
+            }
+            senders.add(sender);
+        }
+
+        for (Sender sender : senders.subList(0, 19)) {
+            assertArrayEquals(expected, sender.finish(() -> {}));
+        }
+        rig.delete("/a", -1);
+        rig.checkpoint();
+        assertArrayEquals(expected, senders.get(19).finish(() -> {}));
     }
 
     @Test
