@@ -10,6 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.PasswordCallback;
+import javax.security.sasl.RealmCallback;
+import javax.security.sasl.Sasl;
+import javax.security.sasl.SaslClient;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
@@ -18,6 +24,8 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.proto.GetDataRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.wire.JuteWriter;
 
 /** ZooKeeper's own client proves who it is: by a password, and to a real Kerberos. */
 @Tag("slow")
@@ -104,6 +113,40 @@ class SaslClientTest {
         ZooKeeper nobody = client(server, null, KeeperState.SyncConnected);
         assertThrows(KeeperException.NoAuthException.class, () -> nobody.getData("/bobs", false, null));
         assertEquals(0, client(server, "super", KeeperState.SaslAuthenticated).getData("/bobs", false, null).length);
+    }
+
+    /** CVE-2026-100252. ZooKeeper's client cannot ask for another identity, so this uses the JDK's. */
+    @Test
+    void aRequestedAuthorizationIdGrantsNothing() throws Exception {
+        client(server, "alice", KeeperState.SaslAuthenticated).create("/alices", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+        for (String requested : List.of("alice", "super")) {
+            try (RawClient bob = RawClient.withSession(server.port(), ServerExtension.SESSION_TIMEOUT_MILLIS)) {
+                logInAsBob(bob, requested);
+                bob.call(ZooDefs.OpCode.getData, new GetDataRequest("/alices", false), KeeperException.Code.NOAUTH.intValue());
+                String own = "/bob-as-" + requested;
+                bob.call(ZooDefs.OpCode.create, new CreateRequest(own, null, ZooDefs.Ids.CREATOR_ALL_ACL, 0));
+                assertEquals(only("bob"), client(server, "bob", KeeperState.SaslAuthenticated).getACL(own, null));
+            }
+        }
+    }
+
+    private static void logInAsBob(RawClient client, String authorizationId) throws Exception {
+        SaslClient sasl = Sasl.createSaslClient(new String[] {"DIGEST-MD5"}, authorizationId, "zookeeper", "zk-sasl-md5", null, callbacks -> {
+            for (Callback callback : callbacks) {
+                if (callback instanceof NameCallback name) {
+                    name.setName("bob");
+                } else if (callback instanceof PasswordCallback password) {
+                    password.setPassword("bobs".toCharArray());
+                } else if (callback instanceof RealmCallback realm) {
+                    realm.setText(realm.getDefaultText());
+                }
+            }
+        });
+        for (byte[] token = new byte[0]; !sasl.isComplete(); ) {
+            RawClient.Reply reply = client.call(ZooDefs.OpCode.sasl, new JuteWriter().writeBuffer(token));
+            assertEquals(0, reply.error());
+            token = sasl.evaluateChallenge(reply.body().readBuffer());
+        }
     }
 
     @Test

@@ -1,0 +1,196 @@
+package org.lockstep.compat.clients;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
+import static org.apache.zookeeper.ZooDefs.Ids.READ_ACL_UNSAFE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.proto.DeleteRequest;
+import org.apache.zookeeper.proto.SetACLRequest;
+import org.apache.zookeeper.proto.SetDataRequest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.servers.LockstepProcess;
+import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.wire.JuteWriter;
+
+/**
+ * The flaws that ZooKeeper 3.9.7 has fixed. See also {@code SaslClientTest}, {@code MultiReadMemoryTest} and {@code
+ * DeepTreeTest}.
+ */
+@Tag("slow")
+class AdvisoriesTest {
+    private static final int MAX_OPS = 10;
+    private static final int MAX_RESPONSE_BYTES = 1000;
+
+    @RegisterExtension
+    static final ServerExtension SERVER =
+            ServerExtension.embedded(options -> options.jvmFlag("-Dzookeeper.multiRead.maxOps=" + MAX_OPS)
+                    .set("multiRead.maxResponseBytes", Integer.toString(MAX_RESPONSE_BYTES)));
+
+    private static void create(ZooKeeper client, String path, byte[] data) throws Exception {
+        client.create(path, data, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+    }
+
+    /** CVE-2026-100235. */
+    @Test
+    void writesThatArriveWithARevocationObeyIt() throws Exception {
+        String path = SERVER.newRoot("revoked");
+        create(SERVER.client(), path + "/old", null);
+        JuteWriter burst = new JuteWriter();
+        List<byte[]> requests = List.of(
+                RawClient.request(1, OpCode.setACL, new SetACLRequest(path, READ_ACL_UNSAFE, -1)),
+                RawClient.request(2, OpCode.setData, new SetDataRequest(path, null, -1)),
+                RawClient.request(3, OpCode.create, new CreateRequest(path + "/new", null, OPEN_ACL_UNSAFE, 0)),
+                RawClient.request(4, OpCode.delete, new DeleteRequest(path + "/old", -1)),
+                RawClient.request(5, OpCode.setACL, new SetACLRequest(path, OPEN_ACL_UNSAFE, -1)));
+        requests.forEach(request -> burst.writeRaw(request, 0, request.length));
+
+        try (RawClient client = connect()) {
+            client.write(burst.toByteArray());
+
+            assertEquals(Code.OK, Code.get(client.receive().error()));
+            for (int i = 1; i < requests.size(); i++) {
+                assertEquals(Code.NOAUTH, Code.get(client.receive().error()));
+            }
+        }
+    }
+
+    /** CVE-2026-100235. The other client keeps trying to write, and to restore its permissions. */
+    @Test
+    void noWriteOfAnotherClientCommitsAfterARevocation() throws Exception {
+        String path = SERVER.newRoot("contested");
+        try (RawClient owner = connect();
+                RawClient other = connect()) {
+            int pairs = 200;
+            for (int i = 0; i < pairs; i++) {
+                other.send(2 * i + 1, OpCode.setData, new SetDataRequest(path, null, -1));
+                other.send(2 * i + 2, OpCode.setACL, new SetACLRequest(path, OPEN_ACL_UNSAFE, -1));
+                if (i == pairs / 2) {
+                    owner.send(1, OpCode.setACL, new SetACLRequest(path, READ_ACL_UNSAFE, -1));
+                }
+            }
+
+            RawClient.Reply revocation = owner.receive();
+            assertEquals(Code.OK, Code.get(revocation.error()));
+            for (int i = 0; i < 2 * pairs; i++) {
+                RawClient.Reply write = other.receive();
+                assertEquals(write.zxid() < revocation.zxid() ? Code.OK : Code.NOAUTH, Code.get(write.error()));
+            }
+        }
+        assertEquals(READ_ACL_UNSAFE, SERVER.client().getACL(path, null));
+    }
+
+    private static RawClient connect() throws Exception {
+        return RawClient.withSession(SERVER.server().port(), ServerExtension.SESSION_TIMEOUT_MILLIS);
+    }
+
+    /** CVE-2026-100302. */
+    @Test
+    void aMultiReadAboveEitherLimitFailsAndItsSessionGoesOn() throws Exception {
+        ZooKeeper client = SERVER.client();
+        String root = SERVER.newRoot("limits");
+        Op empty = Op.getData(root);
+        create(client, root + "/a", new byte[MAX_RESPONSE_BYTES / 2]);
+        Op half = Op.getData(root + "/a");
+
+        assertRefused(client, Collections.nCopies(MAX_OPS + 1, empty));
+        assertRefused(client, List.of(half, half, Op.getChildren(root)));
+
+        assertEquals(MAX_OPS, client.multi(Collections.nCopies(MAX_OPS, empty)).size());
+        assertEquals(2, client.multi(List.of(half, half)).size());
+    }
+
+    /** CVE-2026-100302. */
+    @Test
+    void aListingThatWouldBeStreamedCountsAgainstAConfiguredLimit() throws Exception {
+        ZooKeeper client = SERVER.client();
+        String root = SERVER.newRoot("listing");
+        for (int i = 0; i < 10; i++) {
+            create(client, root + "/" + i + "n".repeat(900_000), null);
+        }
+        assertRefused(client, List.of(Op.getChildren(root)));
+    }
+
+    private static void assertRefused(ZooKeeper client, List<Op> reads) {
+        assertThrows(KeeperException.BadArgumentsException.class, () -> client.multi(reads));
+    }
+
+    /** CVE-2026-100300. */
+    @Test
+    void malformedQuotasStopNeitherTheServerNorItsNextStart(@TempDir Path directory) throws Exception {
+        List<String> texts = Arrays.asList(
+                null,
+                "",
+                "junk",
+                "=",
+                "count",
+                "count=,bytes=x",
+                ",;=;",
+                "count=99999999999999999999",
+                "9".repeat(100_000));
+        ServerOptions options = InProcessServer.embed(new ServerOptions(directory).set("enforceQuota", "true"));
+        List<String> limited = new ArrayList<>();
+        try (ServerProcess server = new LockstepProcess(options).start()) {
+            ZooKeeper client = connect(server);
+            create(client, "/zookeeper/quota-like", null);
+            for (String parent : List.of("/zookeeper", "/zookeeper/quota", "/zookeeper/quota-like")) {
+                createQuotaNodes(client, parent, "count=1,bytes=1=;countHardLimit=1".getBytes(UTF_8));
+                client.delete(parent + "/zookeeper_limits", -1);
+                create(client, parent + "/zookeeper_limits", null);
+            }
+            for (String text : texts) {
+                byte[] data = text == null ? null : text.getBytes(UTF_8);
+                String path = "/app" + limited.size();
+                limited.add(path);
+                create(client, path, null);
+                create(client, "/zookeeper/quota" + path, null);
+                createQuotaNodes(client, "/zookeeper/quota" + path, data);
+                client.setData("/zookeeper/quota" + path + "/zookeeper_stats", data, -1);
+                create(client, path + "/before", new byte[10]);
+            }
+            client.close();
+
+            server.stop();
+            server.start();
+
+            client = connect(server);
+            for (String path : limited) {
+                create(client, path + "/after", new byte[10]);
+                Stat stat = client.setData(path, new byte[10], -1);
+                assertEquals(2, stat.getNumChildren());
+            }
+            client.close();
+            assertTrue(server.errors().isEmpty(), server::logTail);
+        }
+    }
+
+    private static void createQuotaNodes(ZooKeeper client, String parent, byte[] data) throws Exception {
+        create(client, parent + "/zookeeper_limits", data);
+        create(client, parent + "/zookeeper_stats", data);
+    }
+
+    private static ZooKeeper connect(ServerProcess server) throws Exception {
+        String address = server.connectString();
+        return JavaClients.connect(
+                address, states -> new ZooKeeper(address, ServerExtension.SESSION_TIMEOUT_MILLIS, states));
+    }
+}
