@@ -41,10 +41,14 @@ class BurstKillTest {
 
     @Test
     void aStandaloneServerLosesNothing() throws Exception {
-        try (ServerProcess server = new LockstepProcess(configure(new ServerOptions(temp)))) {
+        ServerOptions options = configure(new ServerOptions(temp));
+        try (ServerProcess server = new LockstepProcess(options)) {
             createZnodes(server.start());
             for (int kill = 0; kill < KILLS; kill++) {
                 writeBursts(List.of(server), server::kill);
+                if (kill == KILLS - 1) {
+                    InProcessServer.embed(options);
+                }
                 verify(server.start(), kill);
             }
         }
@@ -55,8 +59,12 @@ class BurstKillTest {
         try (EnsembleProcesses ensemble = new EnsembleProcesses(3, temp, BurstKillTest::configure)) {
             List<ServerProcess> servers = ensemble.servers();
             createZnodes(ensemble.start().server(0));
-            for (int kill = 0; kill < (KILLS + 1) / 2; kill++) {
+            int kills = (KILLS + 1) / 2;
+            for (int kill = 0; kill < kills; kill++) {
                 writeBursts(servers, ensemble::killAll);
+                if (kill == kills - 1) {
+                    InProcessServer.embedAll(ensemble);
+                }
                 ensemble.start();
                 for (ServerProcess server : servers) {
                     verify(server, kill);

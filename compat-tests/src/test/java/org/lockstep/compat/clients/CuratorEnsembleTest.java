@@ -64,6 +64,7 @@ class CuratorEnsembleTest {
         work.begin("barrier", CuratorEnsembleTest::barrier);
         work.begin("counter", CuratorEnsembleTest::counter);
         work.begin("queue", CuratorEnsembleTest::queue);
+        InProcessServer.embedAll(ensemble); // none is killed twice
         for (int victim = 0; victim < ensemble.size(); victim++) {
             Thread.sleep(CALM_MILLIS);
             ensemble.server(victim).kill();

@@ -48,7 +48,8 @@ class EventReplayTest {
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(
             0,
-            options -> options.set("eventJournalBytes", Integer.toString(JOURNAL_BYTES))
+            options -> InProcessServer.embed(options)
+                    .set("eventJournalBytes", Integer.toString(JOURNAL_BYTES))
                     .set("logKeptBytes", "64k"));
 
     private final Events events = new Events();

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import javax.security.auth.login.Configuration;
+import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.compat.servers.StartProgress;
@@ -39,6 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class InProcessServer extends Process implements StartProgress {
     private static final Pattern SETTING_FLAG = Pattern.compile("-D(?:zookeeper\\.|(?=jute\\.|znode\\.))(.+?)=(.*)");
     private static final String JAAS = "java.security.auth.login.config";
+    private static final String BOOT_ID = "lockstep.bootId";
     private static final Logger LOCKSTEP = (Logger) LoggerFactory.getLogger("org.lockstep");
     private static final Logger LEAKS = (Logger) LoggerFactory.getLogger(ResourceLeakDetector.class);
     private static final List<InProcessServer> RUNNING = new CopyOnWriteArrayList<>();
@@ -79,9 +81,18 @@ public final class InProcessServer extends Process implements StartProgress {
         main.start();
     }
 
-    /** Applies from the next start. Of the JVM flags, only settings, the JAAS file and leak detection count. */
+    /**
+     * Applies from the next start. Of the JVM flags, only settings, the JAAS file, the boot id and leak detection
+     * count. Embedded servers that run at the same time must have the same boot id.
+     */
     public static ServerOptions embed(ServerOptions options) {
         return options.launcher((zooCfg, logFile) -> new InProcessServer(zooCfg, logFile, options.jvmFlags()));
+    }
+
+    /** The same for all servers, for example before the start that follows a test's last kill. */
+    public static EnsembleProcesses embedAll(EnsembleProcesses ensemble) {
+        ensemble.options().forEach(InProcessServer::embed);
+        return ensemble;
     }
 
     /** For a test that starts {@link LockstepServer} itself. The default is any free port on loopback. */
@@ -116,6 +127,10 @@ public final class InProcessServer extends Process implements StartProgress {
     }
 
     private static synchronized void register(InProcessServer server, List<String> jvmFlags) {
+        useBootId(jvmFlags.stream()
+                .filter(flag -> flag.startsWith("-D" + BOOT_ID + "="))
+                .map(flag -> flag.split("=", 2)[1])
+                .reduce(null, (earlier, later) -> later));
         if (RUNNING.isEmpty()) {
             LOCKSTEP.setLevel(Level.INFO);
             LOCKSTEP.setAdditive(false);
@@ -152,7 +167,16 @@ public final class InProcessServer extends Process implements StartProgress {
             Thread.setDefaultUncaughtExceptionHandler(null);
             ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
             useJaasFile(null);
+            useBootId(null);
         }
+    }
+
+    /** @param bootId null for that of the machine */
+    private static void useBootId(String bootId) {
+        if (!RUNNING.isEmpty() && !Objects.equals(bootId, System.getProperty(BOOT_ID))) {
+            throw new IllegalStateException("an embedded server with another boot id than " + bootId + " is running");
+        }
+        System.getProperties().compute(BOOT_ID, (key, before) -> bootId);
     }
 
     private static void useJaasFile(String file) {

@@ -28,7 +28,7 @@ import org.lockstep.compat.servers.ServerProcess;
 @Tag("slow")
 class ReconnectDifferentialTest {
     @RegisterExtension
-    static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, options -> {});
+    static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, InProcessServer::embed);
 
     @TempDir
     Path directory;
@@ -46,12 +46,10 @@ class ReconnectDifferentialTest {
         ServerOptions options = new ServerOptions(directory).heapMegabytes(128).set("maxClientCnxns", "0");
         try (ServerProcess reference = new ApacheProcess(options).start()) {
             FutureTask<Heard> onApache =
-                    new FutureTask<>(new ReconnectRun(program, reference, List.of(reference))::run);
+                    new FutureTask<>(new ReconnectRun(program, reference, List.of(reference), () -> {})::run);
             new Thread(onApache, "reference").start();
             try {
-                lockstep = new ReconnectRun(
-                                program, ENSEMBLE.server(0), List.of(ENSEMBLE.server(1), ENSEMBLE.server(2)))
-                        .run();
+                lockstep = runOnLockstep(program);
             } finally {
                 apache = onApache.get();
             }
@@ -69,6 +67,18 @@ class ReconnectDifferentialTest {
             }
         }
         assertTrue(recovered > 0, "ZooKeeper dropped no event");
+    }
+
+    /** Only the server that the program kills is a process, and only until then. */
+    private static Heard runOnLockstep(ReconnectProgram program) throws Exception {
+        int victim = 1 + program.victim();
+        ServerOptions options = ENSEMBLE.processes().options().get(victim);
+        ENSEMBLE.server(victim).stop();
+        options.launcher(null);
+        ENSEMBLE.restartAll();
+        ENSEMBLE.awaitViewOfAll();
+        List<ServerProcess> servers = List.of(ENSEMBLE.server(1), ENSEMBLE.server(2));
+        return new ReconnectRun(program, ENSEMBLE.server(0), servers, () -> InProcessServer.embed(options)).run();
     }
 
     /** It fires as on ZooKeeper, or no later with an event that happened while its client was away. */

@@ -77,6 +77,16 @@ record ReconnectProgram(String root, List<Round> rounds) {
                 .toList();
     }
 
+    /** Which of two servers is killed. The clients begin at the first, and only a cut leaves them where they are. */
+    int victim() {
+        long moves = rounds.stream()
+                .map(Round::disruption)
+                .takeWhile(disruption -> disruption != Disruption.KILL)
+                .filter(disruption -> disruption != Disruption.CUT)
+                .count();
+        return (int) (moves % 2);
+    }
+
     List<Watch> watches() {
         return rounds.stream().flatMap(round -> round.watches().stream()).toList();
     }

@@ -33,6 +33,7 @@ final class ReconnectRun {
     private final ReconnectProgram program;
     private final ServerProcess writersServer;
     private final List<ServerProcess> servers;
+    private final Runnable afterKill;
     private final WatchingClients disturbed = new WatchingClients();
     private final WatchingClients twins = new WatchingClients();
     private final Events all = new Events();
@@ -42,7 +43,9 @@ final class ReconnectRun {
     private int current;
 
     /** @param servers where the disturbed clients connect in turn */
-    ReconnectRun(ReconnectProgram program, ServerProcess writersServer, List<ServerProcess> servers) {
+    ReconnectRun(
+            ReconnectProgram program, ServerProcess writersServer, List<ServerProcess> servers, Runnable afterKill) {
+        this.afterKill = afterKill;
         this.program = program;
         this.writersServer = writersServer;
         this.servers = servers;
@@ -90,6 +93,7 @@ final class ReconnectRun {
             server.stop();
         } else if (round.disruption() == Disruption.KILL) {
             server.kill();
+            afterKill.run();
         }
         relay.cut();
         if (!writersServer.isAlive()) {

@@ -32,7 +32,8 @@ class RefusedLockHolderTest {
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(
             0,
-            options -> options.set("watchBytes", "256k")
+            options -> (options.serverId() == 1 ? options : InProcessServer.embed(options))
+                    .set("watchBytes", "256k")
                     .set("failureTimeout", "3000")
                     .set("maxSessionTimeout", Integer.toString(BulkSession.TIMEOUT_MILLIS)));
 

@@ -15,6 +15,7 @@ import org.lockstep.bench.load.BenchResult;
 import org.lockstep.bench.load.Op;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.CountingClient;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.consistency.Operation.Status;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
@@ -42,6 +43,9 @@ class RejoinTest {
     private static void settings(ServerOptions options) {
         options.tickTimeMillis(500).set("initLimit", "120").set("syncLimit", "4").heapMegabytes(256);
         options.jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1");
+        if (options.serverId() != WIPED + 1) {
+            InProcessServer.embed(options);
+        }
         if (KIND == Kind.LOCKSTEP) {
             // On a busy machine a server may say nothing for seconds; the one that dies is known to be dead at once.
             options.set("fsyncPolicy", "no-sync").set("failureTimeout", "10000").set("slowTimeout", "30000").set("lagTimeout", "off");
@@ -66,6 +70,7 @@ class RejoinTest {
                     if (KIND == Kind.LOCKSTEP) {
                         Await.view(ensemble.server(0), "1,3");
                     }
+                    InProcessServer.embedAll(ensemble);
                     wiped.start();
                     if (KIND == Kind.LOCKSTEP) {
                         first.finishAndCompareWith(wiped);

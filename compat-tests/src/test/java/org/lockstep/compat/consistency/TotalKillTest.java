@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.clients.Await;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.consistency.Operation.Status;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
@@ -20,8 +21,9 @@ import org.lockstep.compat.servers.ServerOptions;
 
 /**
  * kill -9 of all three servers at once, under load, and all started again: under no policy may an acknowledged write be missing,
- * and the ensemble takes writes again soon. The time counts from the start of the processes. {@code -Dconsistency.kills=N}
- * makes it longer; {@code -Dcompat.server=apache} runs it on Apache ZooKeeper, whose time is only shown.
+ * and the ensemble takes writes again soon. The time counts from the start of the processes; after the last kill the servers
+ * are embedded. {@code -Dconsistency.kills=N} makes it longer; {@code -Dcompat.server=apache} runs it on Apache ZooKeeper,
+ * whose time is only shown.
  */
 @Tag("slow")
 class TotalKillTest {
@@ -71,6 +73,9 @@ class TotalKillTest {
                     Thread.sleep(LOAD_MILLIS);
                     Await.until("load before the kill", PATIENCE, () -> run.history().count(Status.OK) != acknowledged);
                     ensemble.killAll();
+                    if (kill == KILLS - 1) {
+                        InProcessServer.embedAll(ensemble);
+                    }
                     Duration serving = restart(ensemble, run.history());
                     System.out.println(policy + ", kill " + kill + ": writes after " + serving.toMillis() + " ms");
                     ensemble.awaitServing(PATIENCE);

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.fsync.FsyncPolicy;
@@ -41,6 +42,9 @@ class EnsembleDiskFaultTest {
         Path arm = scratch.resolve("armed");
         try (EnsembleProcesses servers = new EnsembleProcesses(3, scratch, each -> {
                     KilledEnsemble.configure(each.patient(), FsyncPolicy.DURABLE);
+            if (each.serverId() != VICTIM + 1) {
+                InProcessServer.embed(each);
+            }
                 })) {
             Path data = Files.createDirectories(servers.server(VICTIM).dataDir());
             servers.options().get(VICTIM).environment(new NativeShim.Options(data).fail(fault, arm).environment());
@@ -63,7 +67,7 @@ class EnsembleDiskFaultTest {
             for (CompletableFuture<Map<String, Long>> client : clients) {
                 acknowledged.putAll(client.get());
             }
-            servers.options().get(VICTIM).environment(new NativeShim.Options(data).environment());
+            InProcessServer.embedAll(servers);
             servers.server(VICTIM).start(PATIENCE);
             for (int i = 0; i < servers.size(); i++) {
                 check(servers.server(i).port(), acknowledged);

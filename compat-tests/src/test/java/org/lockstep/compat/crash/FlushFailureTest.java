@@ -73,7 +73,7 @@ class FlushFailureTest {
             images.write(images.end() + 1, new Loss(kind, 1), image);
             ServerOptions afterwards = options(FsyncPolicy.DURABLE.key()).set("dataDir", image.toString())
                     .jvmFlag("-Dlockstep.bootId=after-power-loss");
-            try (LockstepProcess server = new LockstepProcess(afterwards)) {
+            try (LockstepProcess server = new LockstepProcess(InProcessServer.embed(afterwards))) {
                 server.start();
                 AckCheck.check(server.port(), workload, 0, 0);
             }

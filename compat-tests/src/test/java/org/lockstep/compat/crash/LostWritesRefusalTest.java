@@ -15,10 +15,12 @@ import java.util.Set;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.admin.ScriptRunner;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.Command;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -32,9 +34,10 @@ class LostWritesRefusalTest {
     @TempDir
     private Path temp;
 
+    private ServerOptions options;
+
     @Test
     void itStopsUntilTheLossIsAccepted() throws Exception {
-        ServerOptions options = options();
         try (ServerProcess server = new LockstepProcess(options)) {
             writeAndDamage(server);
             options.jvmFlag("-Dlockstep.bootId=after-a-reboot");
@@ -42,17 +45,17 @@ class LostWritesRefusalTest {
             assertRefused(server);
 
             acceptTheLoss();
-            assertChildren(server.start(), "kept");
+            assertChildren(startEmbedded(server), "kept");
         }
     }
 
     @Test
     void itServesAgainOnceTheFileIsRepaired() throws Exception {
-        try (ServerProcess server = new LockstepProcess(options())) {
+        try (ServerProcess server = new LockstepProcess(options)) {
             writeAndDamage(server);
             assertRefused(server);
             flipLastWrite(server);
-            assertChildren(server.start(), "kept", "last-write");
+            assertChildren(startEmbedded(server), "kept", "last-write");
         }
     }
 
@@ -60,7 +63,7 @@ class LostWritesRefusalTest {
     void itRefusesALogFromBeforeItsLastStart() throws Exception {
         Path log = temp.resolve("log");
         Path older = temp.resolve("older");
-        try (ServerProcess server = new LockstepProcess(options().set("dataLogDir", log.toString()))) {
+        try (ServerProcess server = new LockstepProcess(options.set("dataLogDir", log.toString()))) {
             createAndKill(server, "/kept");
             Command.run("cp", "-a", log.toString(), older.toString());
             createAndKill(server, "/last-write");
@@ -70,21 +73,27 @@ class LostWritesRefusalTest {
             assertRefused(server);
 
             acceptTheLoss();
-            assertChildren(server.start(), "kept");
+            assertChildren(startEmbedded(server), "kept");
         }
     }
 
     @Test
     void aNonDurablePolicyOnlyWarns() throws Exception {
-        try (ServerProcess server = new LockstepProcess(options().set("forceSync", "no"))) {
+        try (ServerProcess server = new LockstepProcess(options.set("forceSync", "no"))) {
             writeAndDamage(server);
-            assertChildren(server.start(), "kept");
+            assertChildren(startEmbedded(server), "kept");
             assertTrue(server.log().contains("acknowledged writes after zxid"), server::logTail);
         }
     }
 
-    private ServerOptions options() {
-        return new ServerOptions(temp).set("checkpointMillis", "600000").set("maxUnsyncedMillis", "60000");
+    @BeforeEach
+    void configure() {
+        options = new ServerOptions(temp).set("checkpointMillis", "600000").set("maxUnsyncedMillis", "60000");
+    }
+
+    private ServerProcess startEmbedded(ServerProcess server) throws IOException {
+        InProcessServer.embed(options);
+        return server.start();
     }
 
     private void acceptTheLoss() throws Exception {

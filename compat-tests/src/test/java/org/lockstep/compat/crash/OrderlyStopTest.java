@@ -2,12 +2,12 @@ package org.lockstep.compat.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.client.BenchClient;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerProcess;
 
@@ -22,14 +22,13 @@ class OrderlyStopTest {
 
     @Test
     void aMajorityStartsWithoutTheGracePeriodAndKeepsEveryWrite() throws Exception {
-        Path bootId = Files.writeString(directory.resolve("boot-id"), "-Dlockstep.bootId=before");
         try (EnsembleProcesses ensemble = new EnsembleProcesses(
                 3,
                 directory,
                 options -> options.set("forceSync", "no")
                         .set("restartGrace", "3600000")
                         .set("lagTimeout", "off")
-                        .jvmFlag("@" + bootId))) {
+                        .jvmFlag("-Dlockstep.bootId=before"))) {
             ensemble.start();
             ensemble.server(2).stop();
             try (BenchClient client = new BenchClient(ensemble.addresses().get(1), PATIENCE_MILLIS)) {
@@ -37,7 +36,7 @@ class OrderlyStopTest {
             }
             ensemble.server(1).stop();
             ensemble.server(0).stop();
-            Files.writeString(bootId, "-Dlockstep.bootId=after");
+            ensemble.options().forEach(options -> InProcessServer.embed(options).jvmFlag("-Dlockstep.bootId=after"));
 
             ensemble.server(0).launch();
             ensemble.server(2).start();

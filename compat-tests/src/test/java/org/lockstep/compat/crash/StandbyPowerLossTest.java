@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.bench.client.BenchClient;
 import org.lockstep.compat.clients.Await;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
@@ -70,7 +71,7 @@ class StandbyPowerLossTest {
         if (options.serverId() == 1) {
             options.jvmFlag("@" + bootId);
         } else if (options.serverId() == 3) {
-            options.set("standby", "true");
+            InProcessServer.embed(options).set("standby", "true");
             if (hasShortCopy) {
                 options.set("logKeptBytes", "1m").set("checkpointMillis", "100");
             }

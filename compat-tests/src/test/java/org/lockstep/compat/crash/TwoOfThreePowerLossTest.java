@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.client.BenchClient;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
 
@@ -48,7 +49,7 @@ class TwoOfThreePowerLossTest {
         }
         try (EnsembleProcesses ensemble = new EnsembleProcesses(3, directory,
                 options -> set(options.jvmFlag("-Dlockstep.bootId=" + bootId)))) {
-            ensemble.server(0).launch();
+            InProcessServer.embedAll(ensemble).server(0).launch();
             ensemble.server(1).launch();
             for (int i = 0; i < 2; i++) {
                 ensemble.server(i).awaitServing(PATIENCE);

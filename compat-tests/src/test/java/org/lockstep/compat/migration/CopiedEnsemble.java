@@ -24,6 +24,7 @@ import org.apache.zookeeper.proto.SyncRequest;
 import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.admin.ScriptRunner.Run;
 import org.lockstep.compat.clients.Await;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.Command;
 import org.lockstep.compat.servers.EnsembleProcesses;
@@ -131,10 +132,16 @@ final class CopiedEnsemble implements AutoCloseable {
         IntStream.of(ids).forEach(id -> server(id).kill());
     }
 
+    /** From their next start the servers run in this JVM. They can then be neither killed nor rebooted one by one. */
+    void embed(int... ids) {
+        IntStream.of(ids).forEach(id -> InProcessServer.embed(options(id)));
+    }
+
     void reboot(int... ids) {
+        UUID bootId = UUID.randomUUID();
         for (int id : ids) {
             options(id).jvmFlags().removeIf(flag -> flag.startsWith("-Dlockstep.bootId="));
-            options(id).jvmFlag("-Dlockstep.bootId=" + UUID.randomUUID());
+            options(id).jvmFlag("-Dlockstep.bootId=" + bootId);
         }
     }
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.admin.ScriptRunner.Running;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.wire.BulkSession;
 
 /** Moves from stock servers that would lose something: each is refused by its name, and goes well once that is seen to. */
@@ -69,7 +70,7 @@ class MigrationTrapsTest {
         try (TwoEnsembles ensembles = new TwoEnsembles(directory, 0, old -> old.set("maxSessionTimeout", "90000")
                 .jvmFlag("-Dfile.encoding=ISO-8859-1")
                 .jvmFlag("-Dzookeeper.authProvider.1=org.apache.zookeeper.server.auth.KeyAuthenticationProvider"),
-                young -> young.set("watchBytes", "64k"))) {
+                young -> InProcessServer.embed(young).set("watchBytes", "64k"))) {
             ensembles.start();
             ZooKeeper client = TwoEnsembles.connect(ensembles.addresses());
             aLeaderWithAnotherTree(ensembles, client);

@@ -53,6 +53,7 @@ class RestoreHazardsTest {
             clients.add(ensemble.newClient(1));
         }
         ensemble.kill(ensemble.all());
+        ensemble.embed(1, 2, 3);
         ensemble.start(ensemble.all());
         ensemble.assertAllHave("old");
 

@@ -18,6 +18,7 @@ class RestoreProcedureTest {
             ensemble.write(1, "old");
             ensemble.snapshot(1, 2, 3);
             ensemble.stop(1, 2, 3);
+            ensemble.embed(1, 2, 3, 4);
             letFourthServerVote(ensemble, true);
             ensemble.start(1, 2, 3, 4);
             ensemble.write(4, "lost");
@@ -28,6 +29,7 @@ class RestoreProcedureTest {
                     .step("Put back the server lists", () -> letFourthServerVote(ensemble, false))
                     .step("Give each server its own copy back", () -> ensemble.restore(1, 2, 3))
                     .step("Start the servers", () -> {
+                        ensemble.reboot(1, 2, 3, 4);
                         ensemble.start(1, 2, 3);
                         ensemble.launch(4);
                     })
