@@ -20,7 +20,6 @@ public final class CrashRun implements ToLongBiFunction<Long, LevelPlan> {
     private static final int PROCESSES = 12;
     private static final int STOPPING_PROCESSES = 3;
     private static final int RESTORING_PROCESSES = 2;
-    private static final Path MEMORY = Path.of("/dev/shm");
 
     /** Work that needs a directory. */
     interface InDirectory {
@@ -35,8 +34,7 @@ public final class CrashRun implements ToLongBiFunction<Long, LevelPlan> {
 
     static long inScratchDirectory(InDirectory work) {
         try {
-            Path parent = Files.isWritable(MEMORY) ? MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
-            Path scratch = Files.createTempDirectory(parent, "lockstep-crash").toRealPath();
+            Path scratch = ScratchDirectory.create("lockstep-crash").toRealPath();
             try {
                 return work.run(scratch);
             } finally {

@@ -18,6 +18,7 @@ import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.log.order.TailMedium;
+import org.lockstep.log.sim.ScratchDirectory;
 
 /**
  * The files of the real log, for the slower mode of the simulator. What the log has flushed it finds again after a power loss; of the
@@ -30,7 +31,6 @@ final class LogFiles implements TailMedium {
     private static final StorageOptions SIZES = new StorageOptions(64 << 20, 32 << 10, 1 << 20, 0);
     /** Slots of 96 bytes are large, and twelve records fill a segment. */
     private static final StorageOptions SEGMENT_SIZES = new StorageOptions(64 << 20, 32 << 10, 1 << 20, 0, 48 << 10);
-    private static final Path MEMORY = Path.of("/dev/shm");
 
     private final FsyncPolicy policy;
     private final StorageOptions sizes;
@@ -52,8 +52,7 @@ final class LogFiles implements TailMedium {
         this.machine = machine;
         this.errors = errors;
         try {
-            path = Files.createTempDirectory(Files.isWritable(MEMORY) ? MEMORY : Path.of(System.getProperty("java.io.tmpdir")),
-                    "lockstep-sim");
+            path = ScratchDirectory.create("lockstep-sim");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
