@@ -68,7 +68,7 @@ public final class GrowthGuard {
         List<Integer> foreignIds = foreignIds();
         if (!foreignIds.isEmpty()) {
             RoleReport conflict = conflictWith(foreignIds);
-            if (!conflict.equals(before)) {
+            if (!Objects.equals(conflict, before)) {
                 LOG.error("{}", conflict.sentences("Server " + configured.myId()));
             }
             refusal = conflict;
