@@ -29,6 +29,14 @@ class PackagesTest {
         assertTrue(said.contains("== nothing is left"), said);
     }
 
+    @Test
+    @Tag("slow")
+    @Tag("platform")
+    void theDebianPackageObeysPolicyAndSurvivesCleanupJobs() throws Exception {
+        String said = Commands.underSystemd("automation.sh", Build.DEB, Build.DIST.resolve("target/test-classes"));
+        assertTrue(said.contains("== the data has survived"), said);
+    }
+
     @Tag("release")
     @Test
     @Tag("slow")
