@@ -17,6 +17,7 @@
 
   <build>
     <resources>
+      <resource><directory>src/main/resources</directory></resource>
       <resource><directory>../../bin</directory><includes><include>jvm.bash</include></includes></resource>
     </resources>
   </build>

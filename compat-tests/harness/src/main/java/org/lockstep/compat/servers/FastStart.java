@@ -1,13 +1,18 @@
 package org.lockstep.compat.servers;
 
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +22,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
@@ -105,7 +111,8 @@ public final class FastStart {
                 .plainStart()
                 .heapMegabytes(TRIAL_HEAP_MEGABYTES).jvmFlag("-XX:ArchiveClassesAtExit=" + archive);
         try (ServerProcess server = trial.apply(options)) {
-            server.start().stop();
+            TrialServer.exercise(server.start());
+            server.stop();
             if (!Files.exists(archive)) {
                 throw new IOException("no archive was written; end of the log:\n" + server.logTail());
             }
@@ -177,6 +184,7 @@ public final class FastStart {
 
     private static List<Path> packed(String classPath, Path directory) throws IOException {
         List<Path> entries = new ArrayList<>();
+        boolean isComplete = classPath.endsWith(System.getProperty("java.class.path")); // an earlier release is just one jar
         for (String entry : classPath.split(File.pathSeparator)) {
             Path path = Path.of(entry);
             if (Files.isDirectory(path)) {
@@ -185,11 +193,36 @@ public final class FastStart {
                     pack(path, jar);
                 }
                 entries.add(jar);
+            } else if (isComplete && namesOtherJars(path)) {
+                entries.add(withoutOtherJars(path, directory));
             } else if (Files.exists(path)) {
                 entries.add(path);
             }
         }
         return entries.stream().distinct().toList();
+    }
+
+    private static boolean namesOtherJars(Path jar) throws IOException {
+        if (!Files.isRegularFile(jar)) {
+            return false;
+        }
+        try (JarFile file = new JarFile(jar.toFile(), false)) {
+            return file.getManifest() != null && file.getManifest().getMainAttributes().containsKey(Attributes.Name.CLASS_PATH);
+        }
+    }
+
+    /** The server's jar names copies of jars that are on the class path anyway, and each JVM would open both. */
+    private static Path withoutOtherJars(Path jar, Path directory) throws IOException {
+        Path copy = Files.copy(jar, directory.resolve(jar.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        try (FileSystem entries = FileSystems.newFileSystem(copy)) {
+            Path file = entries.getPath(JarFile.MANIFEST_NAME);
+            Manifest manifest = new Manifest(new ByteArrayInputStream(Files.readAllBytes(file)));
+            manifest.getMainAttributes().remove(Attributes.Name.CLASS_PATH);
+            try (OutputStream out = Files.newOutputStream(file)) {
+                manifest.write(out);
+            }
+        }
+        return copy;
     }
 
     private static void pack(Path classes, Path jar) throws IOException {

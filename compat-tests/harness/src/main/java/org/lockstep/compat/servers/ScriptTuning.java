@@ -7,14 +7,25 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /** Asks bin/jvm.bash for the JVM flags that {@code zkServer.sh} gives a server on this JDK. */
 @NullMarked
 final class ScriptTuning {
+    private static final Map<Question, List<String>> ANSWERS = new ConcurrentHashMap<>();
+
+    private record Question(String givenFlags, boolean isMember) {}
+
     private ScriptTuning() {}
 
     static List<String> flags(ServerOptions options) {
+        Question question = new Question(String.join(" ", options.jvmFlags()), options.serverId() != 0);
+        return ANSWERS.computeIfAbsent(question, ScriptTuning::ask);
+    }
+
+    private static List<String> ask(Question question) {
         try (InputStream in = requireNonNull(ScriptTuning.class.getResourceAsStream("/jvm.bash"))) {
             String script = """
                     JAVA_MAJOR=$1 SERVER_JVMFLAGS=$2
@@ -23,9 +34,8 @@ final class ScriptTuning {
                     printf '%%s\\n' "${TUNING[@]}"
                     """.formatted(new String(in.readAllBytes(), UTF_8));
             String jdk = Integer.toString(Runtime.version().feature());
-            String given = String.join(" ", options.jvmFlags());
-            String config = options.serverId() == 0 ? "" : "server.1=";
-            return Command.output("bash", "-c", script, "jvm.bash", jdk, given, config)
+            String config = question.isMember() ? "server.1=" : "";
+            return Command.output("bash", "-c", script, "jvm.bash", jdk, question.givenFlags(), config)
                     .lines()
                     .filter(line -> line.startsWith("-")) // bash may warn of a missing locale
                     .toList();

@@ -29,6 +29,7 @@ public abstract class ServerProcess implements AutoCloseable {
     public static final Duration PATIENCE = Duration.ofSeconds(180);
     private static final int PROBE_TIMEOUT_MILLIS = 2000;
     private static final int PROBE_PAUSE_MILLIS = 20;
+    private static final int PROBE_PAUSE_MILLIS_MAX = 100;
     private static final int LOG_TAIL_CHARS = 4000;
 
     private final ServerOptions options;
@@ -155,7 +156,8 @@ public abstract class ServerProcess implements AutoCloseable {
 
     /** Returns when {@code srvr} names a mode, which a server does only once it serves. */
     public final void awaitServing(Duration timeout) throws IOException {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        long beganNanos = System.nanoTime();
+        long deadlineNanos = beganNanos + timeout.toNanos();
         while (!isServing() || (process instanceof StartProgress embedded && !embedded.isStartComplete())) {
             if (!isAlive()) {
                 throw new IOException(describe("ended before it served"));
@@ -163,7 +165,9 @@ public abstract class ServerProcess implements AutoCloseable {
             if (System.nanoTime() > deadlineNanos) {
                 throw new IOException(describe("does not serve after " + timeout));
             }
-            pause();
+            // Each probe costs a starting server processor time, so the pause grows with the wait.
+            long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+            pause(Math.min(PROBE_PAUSE_MILLIS_MAX, PROBE_PAUSE_MILLIS + waitedMillis / 10));
         }
     }
 
@@ -300,6 +304,9 @@ public abstract class ServerProcess implements AutoCloseable {
         List<String> flags = new ArrayList<>();
         flags.add("-Xmx" + options.heapMegabytes() + "m");
         flags.add("-Dlogback.configurationFile=" + logback);
+        if (FastStart.isEnabled() && options.jvmFlags().stream().noneMatch(flag -> flag.startsWith("-Dlogback."))) {
+            flags.add("-D" + ConsoleLogging.LEVEL_PROPERTY + "=" + options.logLevel()); // earlier releases read the file
+        }
         flags.add("-Dlockstep.log.direct=true"); // tests read the output right after an event, or after kill -9
         flags.addAll(requiredJvmFlags());
         flags.addAll(options.jvmFlags());
@@ -343,8 +350,12 @@ public abstract class ServerProcess implements AutoCloseable {
 
     /** Between two looks at a server that is not ready yet. */
     static void pause() throws IOException {
+        pause(PROBE_PAUSE_MILLIS);
+    }
+
+    private static void pause(long millis) throws IOException {
         try {
-            Thread.sleep(PROBE_PAUSE_MILLIS);
+            Thread.sleep(millis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while waiting for a server", e);

@@ -1,5 +1,7 @@
 package org.lockstep.compat.servers;
 
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.joran.JoranConfigurator;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
@@ -79,6 +81,9 @@ final class TrialServer extends ServerProcess {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             ManagementFactory.getPlatformMBeanServer();
+            JoranConfigurator logbackXml = new JoranConfigurator(); // for the programs that scripts start
+            logbackXml.setContext(new LoggerContext());
+            logbackXml.doConfigure(System.getProperty("logback.configurationFile"));
             SSLEngine engine = SSLContext.getDefault().createSSLEngine();
             engine.setUseClientMode(true);
             engine.beginHandshake();
@@ -87,20 +92,37 @@ final class TrialServer extends ServerProcess {
                     .newEngine(ByteBufAllocator.DEFAULT)
                     .beginHandshake();
             Path directory = Files.createTempDirectory(Path.of(arguments[0]).getParent(), "ensemble");
-            threads.submit(() -> runEnsemble(directory, threads)).get(TIMEOUT_MILLIS * 2L, TimeUnit.MILLISECONDS);
+            for (int start = 0; start < 2; start++) { // the second finds data
+                threads.submit(() -> runEnsemble(directory, threads)).get(TIMEOUT_MILLIS * 2L, TimeUnit.MILLISECONDS);
+            }
         } catch (Exception e) {
-            // The archive only saves time. Whatever is wrong with the server is for the tests to report.
-            LoggerFactory.getLogger(TrialServer.class).warn("The archive will lack some classes", e);
+            warn(e);
         } finally {
             threads.shutdownNow();
         }
         Main.main(arguments);
     }
 
+    /** Makes a trial server of any kind load the classes that serve clients. */
+    static void exercise(ServerProcess server) {
+        try {
+            sendRequests(server.port());
+        } catch (IOException | KeeperException e) {
+            warn(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** The archive only saves time. Whatever is wrong with the server is for the tests to report. */
+    private static void warn(Exception cause) {
+        LoggerFactory.getLogger(TrialServer.class).warn("The archive will lack some classes", cause);
+    }
+
     private static int runEnsemble(Path directory, ExecutorService threads) throws Exception {
         List<Callable<LockstepServer>> starts = new ArrayList<>();
         for (int id = 1; id <= MEMBERS; id++) {
-            ServerConfig config = memberConfig(Files.createDirectory(directory.resolve("server-" + id)), id);
+            ServerConfig config = memberConfig(Files.createDirectories(directory.resolve("server-" + id)), id);
             starts.add(() -> LockstepServer.start(config));
         }
         List<LockstepServer> members = new ArrayList<>();
