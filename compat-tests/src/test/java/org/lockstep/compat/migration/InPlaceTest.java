@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +29,6 @@ class InPlaceTest {
     /** The session has to outlast three starts of a server, however slow. */
     private static final int TIMEOUT_MILLIS = 400_000;
     private static final int ANSWER_MILLIS = 10_000;
-    private static final long PAUSE_NANOS = 10_000_000;
 
     @TempDir
     private Path directory;
@@ -98,11 +97,14 @@ class InPlaceTest {
         return String.join(",", Collections.nCopies(TIMEOUT_MILLIS / ANSWER_MILLIS, server));
     }
 
-    /** Its server has stopped before, so a client that is connected has come back. */
-    private static void awaitConnection(ZooKeeper client) {
-        while (client.getState() != ZooKeeper.States.CONNECTED) {
-            assertTrue(client.getState().isAlive(), "the session has expired");
-            LockSupport.parkNanos(PAUSE_NANOS);
-        }
+    /** The client's state is no guide: it can still say CONNECTED after a quick restart, while the client fails its requests. */
+    private static void awaitConnection(ZooKeeper client) throws Exception {
+        TwoEnsembles.until("the client has reconnected", () -> {
+            try {
+                return client.exists("/", false) != null;
+            } catch (KeeperException.ConnectionLossException notYet) {
+                return false;
+            }
+        });
     }
 }
