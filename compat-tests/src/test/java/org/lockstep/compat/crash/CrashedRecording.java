@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -107,7 +108,7 @@ final class CrashedRecording {
         Workload workload = crashed.workload(0);
         try (LockstepProcess server = new LockstepProcess(crashed.options)) {
             crashed.runUntilDead(server, workload, shim -> shim.fail(fault, crashed.arm));
-            crashed.options.environment(Map.of());
+            InProcessServer.embed(crashed.options);
             server.start();
             Map<String, NodeView> tree = readTree(server);
             workload.clients().forEach(client -> client.resolve(tree));

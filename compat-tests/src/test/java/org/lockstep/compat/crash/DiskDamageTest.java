@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.compat.servers.FastStart;
@@ -30,15 +32,18 @@ class DiskDamageTest {
     private static final int WRITES = 300;
     private static final long ROUND_SECONDS_MAX = 300;
 
-    private Path scratch;
+    private static final Map<String, KilledEnsemble> KILLED = new HashMap<>();
 
-    @BeforeEach
-    void makeScratch() throws IOException {
+    private static Path scratch;
+
+    @BeforeAll
+    static void makeScratch() throws IOException {
         scratch = ScratchDirectory.create("lockstep-damage");
     }
 
-    @AfterEach
-    void removeScratch() throws IOException {
+    @AfterAll
+    static void removeScratch() throws IOException {
+        KILLED.clear();
         DirectoryReplacement.deleteTree(scratch);
     }
 
@@ -65,7 +70,7 @@ class DiskDamageTest {
     }
 
     private void runAll(String name, int size, boolean rests, int rounds, String which) throws Exception {
-        KilledEnsemble killed = KilledEnsemble.make(scratch.resolve("killed"), size, POLICY, WRITES, rests);
+        KilledEnsemble killed = killed(size, rests);
         List<String> broken = new ArrayList<>();
         Path output = Files.createDirectories(Path.of("target", "damage")).resolve(name + "-" + SEED + ".log");
         Files.deleteIfExists(output);
@@ -77,6 +82,15 @@ class DiskDamageTest {
         Files.readAllLines(output).stream().filter(line -> line.matches("(ROUND|KEPT|BROKEN|SAYS).*"))
                 .forEach(System.out::println);
         assertEquals(List.of(), broken, "of " + rounds + " rounds; see " + output);
+    }
+
+    /** Rounds damage only copies, so tests can share the original. */
+    private static KilledEnsemble killed(int size, boolean rests) throws Exception {
+        String name = "killed-" + size + (rests ? "-rested" : "");
+        if (!KILLED.containsKey(name)) {
+            KILLED.put(name, KilledEnsemble.make(Files.createTempDirectory(scratch, name), size, POLICY, WRITES, rests));
+        }
+        return KILLED.get(name);
     }
 
     private Process start(KilledEnsemble killed, long seed, long rounds, String which, Path output) throws IOException {

@@ -1,6 +1,8 @@
 package org.lockstep.compat.crash;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,9 +171,26 @@ final class ImageChecker {
      * empty, and how many had lost something acknowledged.
      *
      * <p>Arguments: policy, trace, history, scratch directory, seed, number of images, share, shares, {@code power}
-     * or {@code kill}.
+     * or {@code kill}. Without arguments, it reads one such list per line of its input, separated by tabs.
      */
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) {
+        try {
+            if (args.length > 0) {
+                checkShare(args);
+            } else {
+                BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+                for (String line = in.readLine(); line != null; line = in.readLine()) {
+                    checkShare(line.split("\t"));
+                }
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            e.printStackTrace();
+            System.exit(1);
+        }
+        System.exit(0);
+    }
+
+    private static void checkShare(String[] args) throws IOException {
         FsyncPolicy policy = FsyncPolicy.ofKey(args[0]);
         Recording recording = new Recording(policy, null, Path.of(args[1]), Path.of(args[2]));
         Path scratch = Path.of(args[3]);
@@ -195,6 +214,5 @@ final class ImageChecker {
             done++;
         }
         System.out.println("DONE " + done + " " + checker.emptyImages + " " + checker.lossyImages);
-        System.exit(0);
     }
 }

@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.fsync.FsyncPolicy;
@@ -29,6 +31,7 @@ class KillNineTest {
     private static final int REPLIES_MIN = 20;
     private static final int NO_END = 1_000_000;
 
+    @AutoClose private final ImageCheckers checkers = new ImageCheckers();
     @TempDir Path scratch;
 
     @Test
@@ -51,7 +54,7 @@ class KillNineTest {
         for (FsyncPolicy policy : FsyncPolicy.values()) {
             Path own = Files.createDirectory(scratch.resolve(policy.key()));
             Recording recording = Recording.make(own, policy, SEED, 100, shim -> shim);
-            ImageCheckers.Outcome outcome = ImageCheckers.run(recording, own, SEED, IMAGES, "kill");
+            ImageCheckers.Outcome outcome = checkers.run(recording, own, SEED, IMAGES, "kill");
             assertEquals(List.of(), outcome.broken(), policy.key());
             assertEquals(IMAGES, outcome.images());
         }
@@ -77,6 +80,9 @@ class KillNineTest {
                 assertEquals(CLIENTS, load.get(), "every client saw the server die");
                 if (round % 2 == 1) {
                     killWhileItStarts(server, random.nextInt((int) lastRestart.toMillis() + 1));
+                }
+                if (round == ROUNDS - 1) {
+                    InProcessServer.embed(options);
                 }
                 long begin = System.nanoTime();
                 server.start();

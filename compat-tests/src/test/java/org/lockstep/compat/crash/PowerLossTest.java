@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ class PowerLossTest {
     private static final long SEED = Long.getLong("lockstep.crash.seed", 1);
     private static final int REQUESTS = 400;
     private static final int LYING_IMAGES = 60;
+    @AutoClose private static final ImageCheckers CHECKERS = new ImageCheckers();
 
     @TempDir Path scratch;
 
@@ -127,7 +129,7 @@ class PowerLossTest {
 
     private ImageCheckers.Outcome check(Recording recording, int count) throws Exception {
         long begin = System.nanoTime();
-        ImageCheckers.Outcome outcome = ImageCheckers.run(recording, scratch, SEED, count, "power");
+        ImageCheckers.Outcome outcome = CHECKERS.run(recording, scratch, SEED, count, "power");
         DiskImages images = recording.images();
         System.out.printf("%s: %d calls recorded, %d of them flushes; %d images, %d of them empty, %d lost something "
                 + "acknowledged; %d promises broken; %d ms%n", recording.policy().key(), images.events().size(),
