@@ -192,6 +192,7 @@ class EnsembleObserverTest {
             for (int step = 0; step < STEPS; step++) {
                 if (step == STEPS / 2) {
                     ENSEMBLE.server(victim).kill();
+                    InProcessServer.embed(ENSEMBLE.processes().options().get(victim)); // no other test kills a voter
                 }
                 assertTrue(room.tryAcquire(Await.LIMIT.toSeconds(), TimeUnit.SECONDS), "no room for a step");
                 int expected = version.getAndIncrement();

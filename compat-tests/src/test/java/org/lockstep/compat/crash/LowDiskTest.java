@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.clients.Await;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -100,6 +101,7 @@ class LowDiskTest {
                     if (options.serverId() == 3) {
                         onSmallDisk(options);
                     } else {
+                        InProcessServer.embed(options);
                         options.set(
                                 "diskReserveBytes",
                                 Long.toString(scratch.toFile().getUsableSpace() / 2));

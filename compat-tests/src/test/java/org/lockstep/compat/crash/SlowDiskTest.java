@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.client.BenchClient;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.clients.RawClient;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.LockstepProcess;
@@ -84,6 +85,7 @@ class SlowDiskTest {
     @Test
     void syncsGoOnWithoutADiskThatHangs() throws Exception {
         try (EnsembleProcesses ensemble = ensemble("write-barrier", 128, HANGS_MICROS, server -> server == SLOW)) {
+            ensemble.options().subList(0, SLOW).forEach(InProcessServer::embed);
             ensemble.start();
             try (RawClient client = RawClient.withSession(ensemble.server(0).port(), SESSION_TIMEOUT_MILLIS)) {
                 call(client, OpCode.SYNC, new JuteWriter().writeString("/"));
@@ -120,6 +122,7 @@ class SlowDiskTest {
                 write.join();
             }
             server.kill();
+            InProcessServer.embed(options);
             try (BenchClient client = new BenchClient(new InetSocketAddress(server.host(), server.start().port()),
                     SESSION_TIMEOUT_MILLIS)) {
                 assertEquals(3, client.countChildren("/"));

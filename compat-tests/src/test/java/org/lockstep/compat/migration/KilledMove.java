@@ -20,6 +20,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.clients.CuratorAtWork;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.ServerProcess;
 
 /**
@@ -47,7 +48,8 @@ final class KilledMove implements AutoCloseable {
 
     /** @param random moves the kills about; null: as soon as the moment has come */
     KilledMove(Path directory, Random random) throws Exception {
-        ensembles = new TwoEnsembles(directory, NODES);
+        ensembles = new TwoEnsembles(directory, NODES, old -> old,
+                young -> young.serverId() == 1 ? young : InProcessServer.embed(young)); // only the first is killed
         this.random = random;
         script = new ScriptRunner(Files.createDirectories(directory.resolve("scripts")), "zkMigrate.sh")
                 .jvmFlags("-XX:+UseSerialGC", "-Xmx256m");
@@ -167,6 +169,7 @@ final class KilledMove implements AutoCloseable {
         assertEquals(0, run.code(), run::toString);
         assertEquals(0, ensembles.call("cutover"), "once more does no harm");
         requireWrites("two new servers of three serve");
+        InProcessServer.embedAll(ensembles.lockstep());
         taker.start(START_MAX);
         tell("taken over, and the server that had answered for it was killed");
     }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.FourLetterWord;
 
 /**
@@ -40,7 +41,8 @@ class LiveMigrationTest {
     private static final int NO_MIGRATION = 6;
     private static final int FAILED = 17;
     private static final int ANSWER_MILLIS = (int) PATIENCE.toMillis();
-    private static final int MEASURED_MILLIS = NODES > 100_000 ? 10_000 : 0;
+    private static final boolean IS_MEASURED = NODES > 100_000;
+    private static final int MEASURED_MILLIS = IS_MEASURED ? 10_000 : 0;
 
     /** Megabytes a second at most. */
     private static final String RATE = System.getProperty("live.rate", "10");
@@ -64,7 +66,8 @@ class LiveMigrationTest {
 
     @Test
     void clientsGoOnWithTheirSessions() throws Exception {
-        try (TwoEnsembles ensembles = new TwoEnsembles(directory, NODES)) {
+        try (TwoEnsembles ensembles = new TwoEnsembles(directory, NODES, old -> old,
+                young -> IS_MEASURED ? young : InProcessServer.embed(young))) {
             ensembles.start();
             ZooKeeper quiet = TwoEnsembles.connect(ensembles.addresses());
             EveryKind.make(quiet, "/kinds", true);
