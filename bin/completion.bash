@@ -23,11 +23,11 @@ _lockstep_words() {
         ensemble:*) [[ -n $FIRST ]] && echo -n -p -s -f || echo start stop restart status kill logs ;;
         status:*) echo --server --config -o --output ;;
         top:*) echo --server --config -n -d --iterations --delay ;;
-        history:*) echo --server --config -n --limit -o --output ;;
+        history:*) echo --server --config --password-file -n --limit -o --output ;;
         doctor:*) echo --config ;;
         rdma-test:*) echo --listen --port --seconds --device --address --polling --ring-bytes --traffic-class ;;
-        backup:*) echo --to --server --timeout --rate --follow ;;
-        restore:*) echo --subtree --server --dry-run --delete --to-time --to-zxid --verify ;;
+        backup:*) echo --to --server --password-file --timeout --rate --follow ;;
+        restore:*) echo --subtree --server --password-file --dry-run --delete --to-time --to-zxid --verify ;;
         import:*) echo --log-dir --id --feature-level --check --trust-empty-snapshot ;;
         export:*) echo --log-dir --zoo-cfg ;;
         recover:*) echo --config --dry-run --yes --join ;;
@@ -45,9 +45,9 @@ _lockstep_words() {
                 --prefix --json --heap --pid --quiet --before
             ;;
         cli:*)
-            [[ -n $FIRST ]] || echo --server -server -timeout -waitforconnection -r -client-configuration addWatch addauth create delete \
-                deleteall get getAcl getAllChildrenNumber getEphemerals listquota ls removewatches set setAcl setquota stat sync \
-                version whoami
+            [[ -n $FIRST ]] || echo --server -server -timeout -waitforconnection -r -client-configuration --password-file addWatch addauth \
+                create delete deleteall get getAcl getAllChildrenNumber getEphemerals listquota ls removewatches set setAcl setquota \
+                stat sync version whoami
             ;;
     esac
 }

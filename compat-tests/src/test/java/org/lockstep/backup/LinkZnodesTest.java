@@ -3,7 +3,7 @@ package org.lockstep.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
@@ -26,8 +26,7 @@ class LinkZnodesTest {
         settings.setProperty("clientPortAddress", "127.0.0.1");
         settings.setProperty("fsyncPolicy", "no-sync");
         try (LockstepServer server = LockstepServer.start(ServerConfig.of(settings));
-                Znodes znodes =
-                        new LinkZnodes(new InetSocketAddress("127.0.0.1", server.clientPort()), "user:secret")) {
+                Znodes znodes = new LinkZnodes(new Socket("127.0.0.1", server.clientPort()), "user:secret")) {
             znodes.change(List.of(create(znodes, "/a"), create(znodes, "/a/b")));
 
             assertEquals("NotEmpty for /a" + CAUSE, failure(znodes, delete("/a", 0)));

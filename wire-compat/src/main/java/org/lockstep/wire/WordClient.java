@@ -6,7 +6,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 
-/** Sends a four-letter word to a plain client port. */
+/** Sends a four-letter word to a client port. */
 @NullMarked
 public final class WordClient {
     private static final int RESPONSE_BYTES_MAX = 4 << 20;
@@ -15,8 +15,12 @@ public final class WordClient {
 
     /** Returns the response, or an empty string if the server is down or does not respond in time. */
     public static String ask(InetSocketAddress server, String word, int timeoutMillis) {
-        try (Socket socket = new Socket()) {
-            socket.connect(server, timeoutMillis);
+        return ask(Dialer.PLAIN, server, word, timeoutMillis);
+    }
+
+    /** The same for a port that may speak TLS. */
+    public static String ask(Dialer dialer, InetSocketAddress server, String word, int timeoutMillis) {
+        try (Socket socket = dialer.connect(server, timeoutMillis)) {
             socket.setSoTimeout(timeoutMillis);
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readNBytes(RESPONSE_BYTES_MAX), StandardCharsets.UTF_8);

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
@@ -20,7 +21,10 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.status.Discovery;
+import org.lockstep.server.tls.ServerStores;
+import org.lockstep.server.tls.ToolTls;
 
 /** A server is paused under load, goes to standby and returns. Its clients notice nothing but the pause. */
 @Tag("slow")
@@ -73,8 +77,10 @@ class StandbyTest {
 
     private static String status() throws Exception {
         List<String> addresses = List.of(ENSEMBLE.processes().connectString().split(","));
+        Connector connector = new Connector(ToolTls.of(Map.of(), ServerStores.NONE), warning -> {});
         return String.join(
-                "\n", Discovery.fromAddresses(addresses, warning -> {}).table());
+                "\n",
+                Discovery.fromAddresses(connector, addresses, warning -> {}).table());
     }
 
     private static boolean isMember(String viewLine) {

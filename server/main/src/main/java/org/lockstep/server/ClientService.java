@@ -81,7 +81,7 @@ final class ClientService {
                 frontend,
                 peers,
                 host.metrics(),
-                () -> host.ports().plainPort());
+                host::ports);
         viewMetrics = new ViewMetrics(
                 host.metrics(), config.ensemble().standalone(), System::nanoTime, replica.status()::role);
         main.spinWhile(() -> frontend.hasSoleClient() || replica.status().hasLoneRequests());

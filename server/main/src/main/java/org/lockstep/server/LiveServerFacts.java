@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.Role;
@@ -55,11 +54,11 @@ final class LiveServerFacts implements ServerFacts {
     private final Frontend desk;
     private final PeerPort peers;
     private final MetricRegistry metrics;
-    private final IntSupplier clientPort;
+    private final Supplier<ClientPorts> ports;
     private final long startedNanos = System.nanoTime();
 
     LiveServerFacts(Supplier<ServerConfig> config, DataDirectory directory, DiskRoom room, StateStore storedState,
-            Backend backend, Frontend desk, PeerPort peers, MetricRegistry metrics, IntSupplier clientPort) {
+            Backend backend, Frontend desk, PeerPort peers, MetricRegistry metrics, Supplier<ClientPorts> ports) {
         this.config = config;
         this.directory = directory;
         this.room = room;
@@ -70,7 +69,7 @@ final class LiveServerFacts implements ServerFacts {
         this.desk = desk;
         this.peers = peers;
         this.metrics = metrics;
-        this.clientPort = clientPort;
+        this.ports = ports;
     }
 
     @Override
@@ -93,7 +92,7 @@ final class LiveServerFacts implements ServerFacts {
 
     @Override
     public int clientPort() {
-        return clientPort.getAsInt();
+        return ports.get().plainPort();
     }
 
     @Override
@@ -305,7 +304,7 @@ final class LiveServerFacts implements ServerFacts {
 
     @Override
     public BackupSource backupSource() {
-        return new BackupSource(storedState, replica);
+        return new BackupSource(storedState, replica, () -> ports.get().door().connectLocally());
     }
 
     @Override

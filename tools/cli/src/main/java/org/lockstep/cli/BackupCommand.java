@@ -12,7 +12,10 @@ import org.lockstep.backup.KeptOrder;
 import org.lockstep.backup.SnapshotBackup;
 import org.lockstep.backup.SnapshotSource;
 import org.lockstep.backup.TargetException;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.status.Ports;
+import org.lockstep.server.config.ConfigException;
+import org.lockstep.server.config.ConfigQuery;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.io.Progress;
@@ -33,7 +36,7 @@ import picocli.CommandLine.Option;
             "2:Invalid arguments.",
             "17:The backup is damaged or could not be written."
         },
-        footer = "Set ZK_AUTH=super:PASSWORD if ACLs protect any znode. See docs/backup.md.")
+        footer = {"If ACLs protect any znode, give the super user's password. See docs/backup.md.", Tool.TLS_HELP})
 final class BackupCommand extends Tool {
     private static final int REFUSED = 1;
     private static final String STANDARD_OUTPUT = "-";
@@ -47,8 +50,12 @@ final class BackupCommand extends Tool {
     private String to;
 
     @Mixin
-    private ServerOption server = ServerOption.optional(
-            AdminAddress.OPTION_HELP + " The first that answers is used (default: " + DEFAULT_SERVER + ").");
+    private ServerOption server =
+            ServerOption.optional(AdminAddress.OPTION_HELP + " The first that answers is used (default: "
+                    + DEFAULT_SERVER + ", or the admin port in zoo.cfg if that requires HTTPS).");
+
+    @Mixin
+    private Credentials credentials;
 
     @Option(
             names = "--timeout",
@@ -67,14 +74,16 @@ final class BackupCommand extends Tool {
 
     @Override
     int run() throws InterruptedException {
-        List<String> addresses = addresses();
+        Path zooCfg = Target.defaultFile();
+        List<String> addresses = ServerOption.split(server.value().orElseGet(() -> defaultServer(zooCfg)));
         validate(addresses);
-        List<SnapshotSource> servers = addresses.stream()
-                .map(address -> new SnapshotSource(
-                        address,
-                        new AdminAddress(address)::url,
-                        System.getenv("ZK_AUTH"),
-                        Duration.ofSeconds(timeoutSeconds)))
+        String user = optionalUser(credentials);
+        Connector connector = connector(zooCfg);
+        List<AdminAddress> admins = addresses.stream()
+                .map(address -> new AdminAddress(address, server.value().isPresent(), connector, user != null))
+                .toList();
+        List<SnapshotSource> servers = admins.stream()
+                .map(admin -> new SnapshotSource(admin.toString(), admin, user, Duration.ofSeconds(timeoutSeconds)))
                 .toList();
         try {
             if (follow) {
@@ -97,10 +106,8 @@ final class BackupCommand extends Tool {
         } catch (FileSystemException e) {
             throw new CommandFailure(REFUSED, "cannot write to " + to + ": " + CommandFailure.reason(e));
         } catch (IOException e) {
-            throw new CommandFailure(
-                    REFUSED,
-                    "cannot back up " + String.join(",", addresses) + ": " + CommandFailure.reason(e) + "; "
-                            + AdminAddress.ADVICE);
+            AdminAddress last = admins.get(admins.size() - 1);
+            throw new CommandFailure(REFUSED, "cannot back up " + String.join(",", addresses) + ": " + last.explain(e));
         }
     }
 
@@ -128,8 +135,13 @@ final class BackupCommand extends Tool {
         }
     }
 
-    private List<String> addresses() {
-        return ServerOption.split(server.value().orElse(DEFAULT_SERVER));
+    private static String defaultServer(Path zooCfg) {
+        try {
+            String configured = AdminUrl.configuredAddress(ConfigQuery.values(zooCfg));
+            return configured.startsWith("https://") ? configured : DEFAULT_SERVER;
+        } catch (ConfigException noServerHere) {
+            return DEFAULT_SERVER;
+        }
     }
 
     private int save(SnapshotBackup backup) {

@@ -3,12 +3,11 @@ package org.lockstep.cli;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.history.HistoryResponse;
 import org.lockstep.cli.history.HistoryText;
-import org.lockstep.cli.status.Ports;
 import org.lockstep.server.history.HistorySearch;
 import org.lockstep.wire.ClientText;
 import org.lockstep.wire.Paths;
@@ -30,10 +29,7 @@ import picocli.CommandLine.Parameters;
             "1:No server responded with a history.",
             "3:Invalid arguments or configuration."
         },
-        footer = {
-            "Set ZK_AUTH=USER:PASSWORD to see znodes that ACLs protect.",
-            "For https, set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE."
-        })
+        footer = {"Znodes that ACLs protect need a password.", Tool.TLS_HELP})
 final class HistoryCommand extends Tool {
     private static final List<String> FORMATS = List.of("table", "json");
 
@@ -48,6 +44,9 @@ final class HistoryCommand extends Tool {
 
     @Mixin
     private ServerOption server = ServerOption.optional(AdminAddress.OPTION_HELP);
+
+    @Mixin
+    private Credentials credentials;
 
     @Option(
             names = {"-n", "--limit"},
@@ -64,12 +63,12 @@ final class HistoryCommand extends Tool {
     @Override
     int run() {
         validate();
-        String auth = System.getenv("ZK_AUTH");
-        String credentials = auth == null || auth.isEmpty() ? null : auth;
-        for (AdminAddress admin : target.adminServers(server, this)) {
-            HistoryResponse history = fetch(admin, credentials);
+        String user = optionalUser(credentials);
+        Connector connector = connector(target.configFile(server));
+        for (AdminAddress admin : target.adminServers(server, this, connector, user != null)) {
+            HistoryResponse history = fetch(connector, admin, user);
             if (history != null) {
-                print(history, credentials == null);
+                print(history, user == null);
                 return 0;
             }
         }
@@ -89,17 +88,15 @@ final class HistoryCommand extends Tool {
     }
 
     /** Reports a failure and returns null. */
-    private @Nullable HistoryResponse fetch(AdminAddress admin, @Nullable String credentials) {
+    private @Nullable HistoryResponse fetch(Connector connector, AdminAddress admin, @Nullable String user) {
         String problem;
         try {
-            return HistoryResponse.fetch(URI.create(admin.url() + HistoryResponse.request(path, limit)), credentials);
-        } catch (HistoryResponse.RefusedException | Ports.WrongPortException e) {
+            URI url = URI.create(admin.url() + HistoryResponse.request(path, limit));
+            return HistoryResponse.fetch(connector, url, user);
+        } catch (HistoryResponse.RefusedException e) {
             problem = e.getMessage();
-        } catch (SSLException e) {
-            problem = CommandFailure.reason(e) + "; set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE, and use a HOST"
-                    + " that the certificate names";
         } catch (IOException e) {
-            problem = CommandFailure.reason(e) + "; " + AdminAddress.ADVICE;
+            problem = admin.explain(e);
         }
         warn(ClientText.inOneLine("cannot query " + admin + ": " + problem));
         return null;

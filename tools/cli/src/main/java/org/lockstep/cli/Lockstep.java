@@ -3,6 +3,7 @@ package org.lockstep.cli;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -39,7 +40,7 @@ import picocli.CommandLine.HelpCommand;
         })
 public final class Lockstep extends Tool {
     /** Set to the script's name when a script such as zkBackup.sh runs the command named by the first argument. */
-    private static final String ALIAS_PROPERTY = "lockstep.alias";
+    static final String ALIAS_PROPERTY = "lockstep.alias";
 
     private Lockstep() {}
 
@@ -53,7 +54,14 @@ public final class Lockstep extends Tool {
 
     /** The whole command, ready for one {@link CommandLine#execute}. */
     public static CommandLine commandLine() {
-        return configure(new CommandLine(new Lockstep()));
+        return commandLine(System.getenv());
+    }
+
+    /** The same, with these environment variables. */
+    public static CommandLine commandLine(Map<String, String> environment) {
+        Lockstep command = new Lockstep();
+        command.setEnvironment(environment);
+        return configure(new CommandLine(command));
     }
 
     /** One subcommand, which calls itself {@code alias} in its help and its messages. */

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.status.StatusReport;
 import org.lockstep.migration.Addresses;
 import org.lockstep.migration.Membership;
@@ -25,9 +25,10 @@ import picocli.CommandLine.Parameters;
             "       ${COMMAND-FULL-NAME} add LINE... [OPTIONS]",
             "       ${COMMAND-FULL-NAME} remove ID... [OPTIONS]"
         },
-        description = "Changes need reconfigEnabled=true on every server, and the super user's password.",
+        description =
+                "Changes need reconfigEnabled=true on every server, and the super user's password. They prompt for it if none is given.",
         exitCodeList = {"0:Success.", "2:Invalid arguments.", "17:The request failed or was refused."},
-        footer = "See docs/operations.md.")
+        footer = {"See docs/operations.md.", Tool.TLS_HELP})
 final class MembersCommand extends Tool {
     private static final int RETRY_MILLIS = 1000;
 
@@ -49,13 +50,8 @@ final class MembersCommand extends Tool {
     @Option(names = "--config", paramLabel = "DIR", description = "The configuration directory.")
     private Path directory = Target.defaultDirectory();
 
-    @Option(
-            names = "--password-file",
-            paramLabel = "FILE",
-            defaultValue = "${env:ZK_SUPER_PASSWORD_FILE}",
-            description =
-                    "A file with the super user's password, readable only by its owner (default: $ZK_SUPER_PASSWORD_FILE, or else a prompt).")
-    private @Nullable Path passwordFile;
+    @Mixin
+    private Credentials credentials;
 
     @Option(names = "--wait", description = "Retry every second until the request succeeds.")
     private boolean retry;
@@ -67,9 +63,10 @@ final class MembersCommand extends Tool {
     @Override
     int run() throws InterruptedException {
         validate();
-        server.refuseAdminPorts(FAILED);
-        String connectString = server.value().orElseGet(this::configuredServers);
-        Request request = prepare(connectString);
+        Connector connector = connector(Target.defaultFile(directory));
+        server.refuseAdminPorts(connector, FAILED);
+        String connectString = server.value().orElseGet(() -> configuredServers(connector));
+        Request request = prepare(connector, connectString);
         while (true) {
             try {
                 String list = request.send();
@@ -77,7 +74,8 @@ final class MembersCommand extends Tool {
                                 list.isEmpty()
                                         ? "This is a standalone server. To make it an ensemble, set standaloneEnabled=false and add a server.N line."
                                         : list);
-                StatusReport.membershipNotes(Addresses.parse(connectString)).forEach(err()::println);
+                StatusReport.membershipNotes(connector, Addresses.parse(connectString))
+                        .forEach(err()::println);
                 return 0;
             } catch (IOException e) {
                 if (!retry) {
@@ -89,9 +87,10 @@ final class MembersCommand extends Tool {
         }
     }
 
-    private String configuredServers() {
+    private String configuredServers(Connector connector) {
         try {
-            return Target.connectString(Target.defaultFile(directory));
+            return Target.connectString(
+                    Target.defaultFile(directory), connector.tls().isRequired());
         } catch (CommandFailure e) {
             throw usageError(e.getMessage() + ". Name the ensemble with --server HOST:PORT.");
         }
@@ -107,13 +106,13 @@ final class MembersCommand extends Tool {
         }
     }
 
-    private Request prepare(String connectString) {
+    private Request prepare(Connector connector, String connectString) {
         try {
-            Membership membership = new Membership(Addresses.parse(connectString));
+            Membership membership = new Membership(connector, Addresses.parse(connectString));
             if (action.equals("list")) {
                 return membership::list;
             }
-            String auth = SuperUser.from(passwordFile);
+            String auth = credentials.superUser(environment(), Credentials.SUPER_FILE);
             return () -> action.equals("add") ? membership.add(servers, auth) : membership.remove(servers, auth);
         } catch (ZooKeeperDataException e) {
             throw new CommandFailure(FAILED, e);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.migration.Addresses;
 import org.lockstep.migration.CutOver;
@@ -19,6 +20,7 @@ import org.lockstep.migration.CutOver.Risk;
 import org.lockstep.migration.Migration;
 import org.lockstep.migration.MigrationRefusedException;
 import org.lockstep.server.config.ServerIds;
+import org.lockstep.server.tls.ToolTls;
 import org.lockstep.state.tables.MigrationStatus;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import picocli.CommandLine.Command;
@@ -47,7 +49,7 @@ import picocli.CommandLine.Parameters;
             "6:For status, no migration is in progress.",
             "17:The step failed or was refused."
         },
-        footer = "See docs/migration.md.")
+        footer = {"The password is that of Lockstep's super user. See docs/migration.md.", Tool.TLS_HELP})
 final class MigrateCommand extends Tool {
     @Parameters(arity = "0..1", paramLabel = "ACTION", description = "follow (the default), status, cutover or cancel.")
     private String action = "follow";
@@ -61,13 +63,8 @@ final class MigrateCommand extends Tool {
     @Mixin
     private ServerOption server = ServerOption.required("Lockstep's client ports.", "--to");
 
-    @Option(
-            names = "--password-file",
-            paramLabel = "FILE",
-            defaultValue = "${env:ZK_MIGRATE_PASSWORD_FILE}",
-            description =
-                    "A file with the password of Lockstep's super user, readable only by its owner (default: $ZK_MIGRATE_PASSWORD_FILE, or else a prompt).")
-    private @Nullable Path passwordFile;
+    @Mixin
+    private Credentials credentials;
 
     // An invalid --rate or --gone exits with 17 and not 2, so picocli does not convert them.
     @Option(
@@ -128,11 +125,14 @@ final class MigrateCommand extends Tool {
         if (action.equals("follow") && from == null) {
             throw usageError("follow needs --from HOST:PORT.");
         }
-        server.refuseAdminPorts(FAILED);
+        Connector connector = connector(Target.defaultFile());
+        server.refuseAdminPorts(connector, FAILED);
         try {
             List<InetSocketAddress> old = from == null ? List.of() : Addresses.parse(from);
-            Migration migration = new Migration(
-                    Addresses.parse(server.value().orElseThrow()), SuperUser.from(passwordFile), this::log);
+            List<InetSocketAddress> servers = Addresses.parse(server.value().orElseThrow());
+            String auth = credentials.superUser(environment(), Credentials.MIGRATE_FILE);
+            requireFittingTls(connector, servers);
+            Migration migration = new Migration(connector, servers, auth, this::log);
             return switch (action) {
                 case "follow" -> migration.follow(old, bytesPerSecond) ? 0 : FAILED;
                 case "status" -> exitCode(migration.status(out()::println));
@@ -150,6 +150,22 @@ final class MigrateCommand extends Tool {
         } catch (IOException e) {
             throw new CommandFailure(FAILED, CommandFailure.reason(e));
         }
+    }
+
+    /** A migration waits for servers that are down, but waiting would not correct the TLS settings. */
+    private static void requireFittingTls(Connector connector, List<InetSocketAddress> servers) {
+        List<String> failures = new ArrayList<>();
+        for (InetSocketAddress address : servers) {
+            try {
+                connector.usesTlsForPassword(address);
+                return;
+            } catch (ToolTls.Failure e) {
+                failures.add("cannot connect to " + Connector.name(address) + ": " + e.getMessage());
+            } catch (IOException mayComeUp) {
+                return;
+            }
+        }
+        throw new CommandFailure(FAILED, String.join("\n", failures));
     }
 
     private long bytesPerSecond() {

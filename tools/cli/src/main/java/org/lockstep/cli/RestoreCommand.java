@@ -7,12 +7,17 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Map;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.backup.Restore;
 import org.lockstep.backup.Verification;
+import org.lockstep.cli.connect.Connector;
+import org.lockstep.cli.connect.ZooKeeperClientTls;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.files.DataDirectoryException;
+import org.lockstep.server.tls.ToolTls;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.io.Progress;
@@ -39,7 +44,7 @@ import picocli.CommandLine.Parameters;
             "2:Invalid arguments.",
             "17:A part of the backup is missing, damaged or unreadable."
         },
-        footer = "Set ZK_AUTH=USER:PASSWORD if the subtree's ACLs require a user.%nSee docs/backup.md.")
+        footer = {"With --subtree, give a password if the ACLs require one. See docs/backup.md.", Tool.TLS_HELP})
 final class RestoreCommand extends Tool {
     private static final int REFUSED = 1;
 
@@ -57,6 +62,9 @@ final class RestoreCommand extends Tool {
 
     @Mixin
     private ServerOption server = ServerOption.optional("With --subtree: client ports, as in a connect string.");
+
+    @Mixin
+    private Credentials credentials;
 
     @Option(
             names = "--dry-run",
@@ -105,7 +113,7 @@ final class RestoreCommand extends Tool {
     }
 
     @Override
-    int run() {
+    int run() throws InterruptedException {
         if (verify) {
             return verify();
         }
@@ -156,7 +164,7 @@ final class RestoreCommand extends Tool {
                 + ". Start a server with that dataDir to serve them.");
     }
 
-    private void toServer(Restore restore, String path) throws IOException {
+    private void toServer(Restore restore, String path) throws IOException, InterruptedException {
         if (dataDir != null) {
             throw usageError("Unexpected argument '" + dataDir + "': --subtree takes no DATADIR.");
         }
@@ -167,8 +175,16 @@ final class RestoreCommand extends Tool {
         if (!path.matches("/|(/[^/]+)+")) {
             throw usageError("Invalid --subtree '" + path + "'; expected a znode path such as /app.");
         }
-        server.refuseAdminPorts(REFUSED);
-        restore.toServer(connectString, path, dryRun, delete, this::print);
+        Connector connector = connector(Target.defaultFile());
+        server.refuseAdminPorts(connector, REFUSED);
+        String user = optionalUser(credentials);
+        Map<String, String> properties;
+        try {
+            properties = ZooKeeperClientTls.properties(connector, new ZKClientConfig(), connectString, user != null);
+        } catch (ToolTls.Failure e) {
+            throw new CommandFailure(REFUSED, e);
+        }
+        restore.toServer(new Restore.Target(connectString, user, properties), path, dryRun, delete, this::print);
     }
 
     private void print(String line) {

@@ -63,10 +63,12 @@ abstract class ScriptCommand extends Tool {
                 "  -timeout MILLISECONDS             Session timeout (default: 30000).",
                 "  -r                                Also accept a read-only server.",
                 "  -waitforconnection                Connect before reading any command.",
-                "  -client-configuration FILE        Client properties, such as those for TLS.",
+                "  -client-configuration FILE        Properties of ZooKeeper's client.",
+                "  --password-file FILE              Authenticate as the super user.",
                 "",
-                "Without -server, a zoo.cfg or a server on localhost:2181, 'lockstep cli' uses the running ensemble of zkEnsemble.sh."
+                "Without -server, a zoo.cfg or a server on localhost:2181, 'lockstep cli' uses the running ensemble of zkEnsemble.sh. Unlike zkCli.sh, it also reads ZK_SUPER_PASSWORD_FILE and ZK_AUTH."
             },
+            footer = Tool.TLS_HELP,
             exitCodeList = {"0:Success.", "1:The last command failed.", "127:Unknown command."})
     static final class Cli extends ScriptCommand {
         @Parameters(paramLabel = "COMMAND", description = "One command to run, such as: ls /")

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.status.Ports;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,9 +47,9 @@ final class ServerOption {
     }
 
     /** For commands that write, and so use only the addresses given. A session on an admin port would just time out. */
-    void refuseAdminPorts(int exitCode) {
+    void refuseAdminPorts(Connector connector, int exitCode) {
         List<String> addresses = value().map(ServerOption::split).orElse(List.of());
-        if (!addresses.isEmpty() && addresses.stream().allMatch(each -> Ports.kindOf(each) == Ports.Kind.ADMIN)) {
+        if (!addresses.isEmpty() && addresses.stream().allMatch(new Ports(connector)::isAdminPort)) {
             throw new CommandFailure(exitCode, Ports.notAClientPort(addresses.get(0)));
         }
     }

@@ -2,6 +2,7 @@ package org.lockstep.cli;
 
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.status.Discovery;
 import org.lockstep.cli.status.StatusReport;
 import org.lockstep.server.config.ConfigException;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
             "2:No voter was found serving.",
             "3:Invalid arguments or configuration."
         },
-        footer = "For servers that accept only TLS, set%nCLIENT_JVMFLAGS=-Dzookeeper.ssl.trustStore.location=FILE.")
+        footer = Tool.TLS_HELP)
 final class StatusCommand extends Tool {
     @Mixin
     private Target target;
@@ -59,10 +60,11 @@ final class StatusCommand extends Tool {
     private StatusReport query() {
         try {
             List<String> addresses = target.addresses(server);
+            Connector connector = connector(target.configFile(server));
             if (!addresses.isEmpty()) {
-                return Discovery.fromAddresses(addresses, this::warn);
+                return Discovery.fromAddresses(connector, addresses, this::warn);
             }
-            return Discovery.fromFile(Target.withDynamicFile(target.settings()), this::warn);
+            return Discovery.fromFile(connector, Target.withDynamicFile(target.settings()), this::warn);
         } catch (ConfigException e) {
             throw new CommandFailure(Target.INVALID, e);
         }

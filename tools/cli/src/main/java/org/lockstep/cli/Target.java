@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Properties;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.status.Discovery;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ConfigQuery;
@@ -29,6 +30,10 @@ final class Target {
     @Option(names = "--config", paramLabel = "DIR", description = "The configuration directory.")
     private Path directory = defaultDirectory();
 
+    static Path defaultFile() {
+        return defaultFile(defaultDirectory());
+    }
+
     static Path defaultDirectory() {
         return Path.of(System.getProperty("lockstep.configDir", "conf"));
     }
@@ -46,7 +51,7 @@ final class Target {
     }
 
     /** The admin servers at the given addresses, or else the one in the configuration. */
-    List<AdminAddress> adminServers(ServerOption server, Tool command) {
+    List<AdminAddress> adminServers(ServerOption server, Tool command, Connector connector, boolean sendsPassword) {
         List<String> given = addresses(server);
         List<String> addresses = given.isEmpty() ? List.of(AdminUrl.configuredAddress(settings())) : given;
         for (String address : addresses) {
@@ -54,7 +59,14 @@ final class Target {
                 throw command.usageError("There is no address in '" + address + "'; expected HOST:PORT.");
             }
         }
-        return addresses.stream().map(AdminAddress::new).toList();
+        return addresses.stream()
+                .map(address -> new AdminAddress(address, !given.isEmpty(), connector, sendsPassword))
+                .toList();
+    }
+
+    /** The configuration file that is named, or else the default one, even where addresses are given. */
+    Path configFile(ServerOption server) {
+        return argument == null || !addresses(server).isEmpty() ? defaultFile(directory) : file(argument, directory);
     }
 
     /** The settings of the configuration file. They are not validated: the file may be another machine's. */
@@ -84,10 +96,10 @@ final class Target {
         return settings;
     }
 
-    /** The client ports of the servers in a zoo.cfg. */
-    static String connectString(Path file) {
+    /** The client ports of the servers in a zoo.cfg. Of a server's two, it takes that for TLS if {@code tls}. */
+    static String connectString(Path file, boolean tls) {
         try {
-            return String.join(",", Discovery.clientAddresses(withDynamicFile(read(file))));
+            return String.join(",", Discovery.clientAddresses(withDynamicFile(read(file)), tls));
         } catch (ConfigException e) {
             throw new CommandFailure(INVALID, e);
         }

@@ -1,9 +1,17 @@
 package org.lockstep.cli;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.cli.connect.Connector;
+import org.lockstep.server.config.ConfigException;
+import org.lockstep.server.tls.ServerStores;
+import org.lockstep.server.tls.ToolTls;
+import org.lockstep.zkfiles.ZooKeeperDataException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -28,8 +36,13 @@ abstract class Tool implements Callable<Integer> {
 
     static final long MEGABYTE = 1_000_000;
 
+    /** For the help of every command that connects to a server. */
+    static final String TLS_HELP = "For TLS, set ZK_CLIENT_CONFIG=FILE; see docs/cli.md.";
+
     @Spec
     CommandSpec spec;
+
+    private Map<String, String> variables = System.getenv();
 
     /**
      * Runs the command and returns its exit code.
@@ -51,6 +64,33 @@ abstract class Tool implements Callable<Integer> {
     /** Whether {@code bin/lockstep} found that standard input and standard output are both a terminal. */
     static boolean isOnTerminal() {
         return Boolean.getBoolean("lockstep.terminal");
+    }
+
+    /** Only for the outermost command. */
+    final void setEnvironment(Map<String, String> environment) {
+        variables = environment;
+    }
+
+    final Map<String, String> environment() {
+        return ((Tool) spec.root().userObject()).variables;
+    }
+
+    /** Connects with the user's TLS settings, or else with those of the server that {@code zooCfg} describes. */
+    final Connector connector(Path zooCfg) {
+        try {
+            return new Connector(ToolTls.of(environment(), ServerStores.of(zooCfg)), this::warn);
+        } catch (ConfigException e) {
+            throw new CommandFailure(spec.exitCodeOnInvalidInput(), e);
+        }
+    }
+
+    /** {@code USER:PASSWORD}, or null, for a command that also works without. */
+    final @Nullable String optionalUser(Credentials credentials) {
+        try {
+            return credentials.anyUser(environment(), this::warn).orElse(null);
+        } catch (ZooKeeperDataException e) {
+            throw new CommandFailure(spec.exitCodeOnInvalidInput(), e);
+        }
     }
 
     final PrintWriter out() {

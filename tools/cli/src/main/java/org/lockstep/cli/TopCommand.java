@@ -5,9 +5,8 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.cli.status.Ports;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.top.EnsembleMetrics;
 import org.lockstep.cli.top.TopScreen;
 import org.lockstep.cli.top.TopText;
@@ -29,7 +28,7 @@ import picocli.CommandLine.Option;
             "1:The admin server did not respond.",
             "3:Invalid arguments or configuration."
         },
-        footer = "For https, set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE.")
+        footer = Tool.TLS_HELP)
 final class TopCommand extends Tool {
     @Mixin
     private Target target;
@@ -54,15 +53,16 @@ final class TopCommand extends Tool {
         if (iterations < 0 || delaySeconds < 0 || !Double.isFinite(delaySeconds)) {
             throw usageError("-n and -d must be zero or a positive number.");
         }
-        List<AdminAddress> servers = new ArrayList<>(target.adminServers(server, this));
+        Connector connector = connector(target.configFile(server));
+        List<AdminAddress> servers = new ArrayList<>(target.adminServers(server, this, connector, false));
         String path = commandsPath() + "/ensemble";
         try (TopScreen screen = TopScreen.open(isOnTerminal(), iterations != 1, out(), err())) {
-            boolean responded = update(screen, servers, path);
+            boolean responded = update(screen, connector, servers, path);
             for (int done = 1; iterations == 0 || done < iterations; done++) {
                 if (screen.awaitQuit((long) (delaySeconds * 1000))) {
                     return 0;
                 }
-                responded = update(screen, servers, path);
+                responded = update(screen, connector, servers, path);
             }
             return responded ? 0 : 1;
         } catch (IOException e) {
@@ -71,22 +71,17 @@ final class TopCommand extends Tool {
     }
 
     /** Moves each server that fails to the end of {@code servers}, so that later updates do not wait for it. */
-    private boolean update(TopScreen screen, List<AdminAddress> servers, String path) {
+    private boolean update(TopScreen screen, Connector connector, List<AdminAddress> servers, String path) {
         List<String> errors = new ArrayList<>();
         for (AdminAddress admin : List.copyOf(servers)) {
             try {
                 URI url = AdminUrl.parse(admin.url(), path).orElseThrow(() -> usageError("Invalid admin.commandURL."));
-                screen.show(new TopText(EnsembleMetrics.fetch(url), isOnTerminal()));
+                screen.show(new TopText(EnsembleMetrics.fetch(connector, url), isOnTerminal()));
                 return true;
-            } catch (Ports.WrongPortException e) {
-                errors.addAll(
-                        List.of(ClientText.inOneLine(CommandFailure.reason(e)).split("(?<=;) ")));
             } catch (IOException e) {
-                errors.add("Cannot query " + admin + path + ": " + ClientText.inOneLine(CommandFailure.reason(e)));
-                errors.add(
-                        e instanceof SSLException
-                                ? "Set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE, and use a HOST that the certificate names."
-                                : "Please " + AdminAddress.ADVICE + ".");
+                // The screen cuts long lines.
+                String error = "Cannot query " + admin + path + ": " + admin.explain(e);
+                errors.addAll(List.of(ClientText.inOneLine(error).split("(?<=;) ")));
             }
             Collections.rotate(servers, -1);
         }

@@ -4,29 +4,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.cli.status.Ports;
 import org.lockstep.server.doctor.RunningServer;
 
 /** The ensemble in the default directory of zkEnsemble.sh. Commands use it while it runs, unless there is a zoo.cfg. */
 @NullMarked
-public final class TrialEnsemble {
+final class TrialEnsemble {
     private static final int SERVERS_MAX = 9;
-    private static final String SHELL_DEFAULT = "localhost:2181";
 
     private TrialEnsemble() {}
-
-    /** For {@code lockstep cli}: prints the connect string, or nothing if the trial ensemble is not to be used. */
-    public static void main(String[] arguments) {
-        if (Ports.isOpen(SHELL_DEFAULT)) {
-            return; // scripts that write to that server must not be sent elsewhere
-        }
-        try {
-            configFile(Target.defaultDirectory()).map(Target::connectString).ifPresent(System.out::println);
-        } catch (CommandFailure e) {
-            System.err.println("lockstep cli: " + e.getMessage());
-            System.exit(1);
-        }
-    }
 
     /** The zoo.cfg of its first running server; empty if the trial ensemble is not to be used. */
     static Optional<Path> configFile(Path configDirectory) {

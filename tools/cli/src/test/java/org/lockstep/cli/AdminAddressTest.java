@@ -5,13 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.status.Ports;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.tls.ServerStores;
+import org.lockstep.server.tls.ToolTls;
 import org.lockstep.wire.door.FreePorts;
 
 /** An embedded server opens no admin port, whatever its configuration says. */
@@ -21,7 +25,8 @@ class AdminAddressTest {
     void aServerThatWasDownIsAskedAgainAndItsMissingAdminServerIsExplained(
             String enabled, String advice, @TempDir Path data) throws Exception {
         int port = FreePorts.next();
-        AdminAddress address = new AdminAddress("127.0.0.1:" + port);
+        Connector connector = new Connector(ToolTls.of(Map.of(), ServerStores.NONE), warning -> {});
+        AdminAddress address = new AdminAddress("127.0.0.1:" + port, true, connector, false);
         assertEquals("http://127.0.0.1:" + port, address.url());
 
         Properties settings = new Properties();

@@ -169,7 +169,7 @@ class StatusDiscoveryTest {
         System.clearProperty(TRUST_STORE);
         Result untrusted = awaitRows(List.of("- unchecked"), address(1));
         assertEquals(2, untrusted.code());
-        assertTrue(untrusted.err().contains("CLIENT_JVMFLAGS"), untrusted.err());
+        assertTrue(untrusted.err().contains("ZK_CLIENT_CONFIG"), untrusted.err());
     }
 
     private void start(IntFunction<String> host, IntFunction<String> suffix, IntFunction<Map<String, String>> own)

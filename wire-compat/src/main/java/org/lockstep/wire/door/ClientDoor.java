@@ -30,7 +30,9 @@ import io.netty.channel.unix.Socket;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -155,6 +157,49 @@ public final class ClientDoor implements AutoCloseable {
         return listen(address, io, null, () -> new TlsEntrance(common));
     }
 
+    /**
+     * Connects this process to itself as a plaintext client, whichever ports it has. The loopback listener for that admits no other
+     * socket, and closes once it has accepted this one. Not on an event loop.
+     */
+    public java.net.Socket connectLocally() throws IOException {
+        InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        java.net.Socket own = new java.net.Socket();
+        Channel listener = null;
+        try {
+            own.bind(anyPort);
+            SocketAddress ownAddress = own.getLocalSocketAddress();
+            ChannelFuture bound = bind(new ServerBootstrap().group(loop).childHandler(new ChannelInitializer<Channel>() {
+                @Override
+                protected void initChannel(Channel channel) {
+                    if (!ownAddress.equals(channel.remoteAddress())) {
+                        channel.close();
+                        return;
+                    }
+                    channel.parent().close();
+                    prepare(channel, connections.get());
+                }
+            }), anyPort);
+            if (!bound.isSuccess()) {
+                throw new IOException("cannot listen on the loopback address: " + bound.cause().getMessage(), bound.cause());
+            }
+            listener = bound.channel();
+            own.connect(listener.localAddress());
+            return own;
+        } catch (IOException e) {
+            if (listener != null) {
+                listener.close();
+            }
+            own.close();
+            throw e;
+        }
+    }
+
+    private void prepare(Channel channel, ChannelHandler first) {
+        channel.config().setOptions(socketOptions());
+        ReadSizes.of(channel, budget); // a TLS socket is read before it has a ClientConnection
+        channel.pipeline().addLast(first);
+    }
+
     private Map<ChannelOption<?>, Object> socketOptions() {
         return Map.of(ChannelOption.TCP_NODELAY, true, ChannelOption.SO_KEEPALIVE, options.tcpKeepAlive(),
                 ChannelOption.ALLOCATOR, ClientBuffers.POOL, ChannelOption.MESSAGE_SIZE_ESTIMATOR, BufferSizes.ESTIMATOR,
@@ -172,9 +217,7 @@ public final class ClientDoor implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        channel.config().setOptions(socketOptions());
-                        ReadSizes.of(channel, budget); // a TLS socket is read before it has a ClientConnection
-                        channel.pipeline().addLast(first.get());
+                        prepare(channel, first.get());
                     }
                 });
         bootstrap.handler(new ChannelInitializer<Channel>() {

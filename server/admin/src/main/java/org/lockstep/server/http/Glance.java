@@ -57,6 +57,7 @@ final class Glance {
         data.put("restart", advice.withNote(self.pendingList()).toMap());
         data.put("migration", self.following() == null ? null : self.following().fields());
         data.put("client_port", self.clientPort());
+        data.put("secure_client_port", self.config().secureClientPort());
         data.put("fsync_policy", self.settings().inForce().fsyncPolicy().key());
         data.put("fsync_policy_unsafe", self.settings().inForce().fsyncPolicy().isLazy());
         data.put("feature_level", self.settings().inForce().featureLevel());

@@ -2,8 +2,6 @@ package org.lockstep.server.http;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -14,6 +12,7 @@ import org.lockstep.server.admin.BackupSource;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.wire.SocketSource;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 
 /**
@@ -37,9 +36,8 @@ final class RestoreCommand implements Command.Work {
     @Override
     public Map<String, Object> answer(Facts facts, Query query) {
         ServerConfig config = facts.ask(server -> server.config());
-        Integer port = facts.ask(server -> server.clientPort());
         SignedIn who = config == null ? null : SignedIn.of(query, config);
-        if (port == null || who == null) {
+        if (who == null) {
             return null;
         }
         if (!config.restoresEnabled()) {
@@ -52,28 +50,23 @@ final class RestoreCommand implements Command.Work {
         if (query.body() == null) {
             return SnapshotCommand.failed(400, "POST the snapshot: curl --data-binary @FILE");
         }
-        if (config.bindAddress() == null || config.portUnification()) {
-            return SnapshotCommand.failed(503, "a restore needs a clientPort without TLS, and this server has none" + OTHER_WAY);
-        }
-        InetAddress address = config.bindAddress().getAddress();
-        InetSocketAddress self = new InetSocketAddress(address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address, port);
         BackupSource source = facts.ask(ServerFacts::backupSource);
         if (source == null) {
             return null;
         }
         SpareSpace spare = new SpareSpace(config.dataDir(), config.dataLogDir(), source.state()::diskSpace);
-        return Map.of(Download.FIELD, new Restoring(query, self, spare));
+        return Map.of(Download.FIELD, new Restoring(query, source.self(), spare));
     }
 
     /** Where large answers are made this is done, one after the other; the client waits for its end. */
     private final class Restoring implements Download {
         private final Query query;
-        private final InetSocketAddress self;
+        private final SocketSource self;
         private final SpareSpace spare;
         private int status = 200;
         private byte[] answer;
 
-        Restoring(Query query, InetSocketAddress self, SpareSpace spare) {
+        Restoring(Query query, SocketSource self, SpareSpace spare) {
             this.query = query;
             this.self = self;
             this.spare = spare;

@@ -71,6 +71,9 @@ final class ServerCommands {
         ServerConfig config = server.config();
         Map<String, Object> data = new LinkedHashMap<>();
         data.put("client_port", server.clientPort());
+        if (config.secureClientPort() != ServerConfig.NO_PORT) {
+            data.put("secure_client_port", config.secureClientPort());
+        }
         data.put("data_dir", server.stateDirectory());
         data.put("data_log_dir", server.logDirectory());
         data.put("tick_time", config.tickTimeMillis());

@@ -93,17 +93,20 @@ final class ZnodePages {
 
     /** Why {@code reader} gets nothing: where clients must have proven something, so must who comes this way. Null if he has. */
     static String refusal(ServerConfig config, Identities reader) {
+        if (reader.ids().contains(DigestAuth.SUPER)) {
+            return null; // a backup would give this user everything anyway
+        }
         Set<String> required = config.requiredAuthSchemes();
         if (!required.isEmpty() && reader.ids().stream().noneMatch(id -> required.contains(id.scheme()))) {
             return "this server requires clients to authenticate with "
                     + String.join(" or ", required) + (required.contains(DigestAuth.SCHEME) ? ": sign in"
-                    : ", which this page does not support: use bin/zkCli.sh");
+                    : ", which this page does not support: sign in as the super user, or use bin/zkCli.sh");
         }
         boolean needsCertificate = config.clientPort() == ServerConfig.NO_PORT && config.tls().clientAuth() == ClientAuth.NEED;
         AdminConfig admin = config.admin();
         boolean hasCertificate = admin.tls() != null && admin.tls().clientAuth() == ClientAuth.NEED && !admin.takesPlainText();
         return needsCertificate && !hasCertificate ? "this server requires client certificates, but the admin server does not ask "
-                + "for one: use bin/zkCli.sh, or set admin.forceHttps=true and admin.needClientAuth=true" : null;
+                + "for one: sign in as the super user, or set admin.forceHttps=true and admin.needClientAuth=true" : null;
     }
 
     /** Answers to the four questions about a node, each read on the main event loop and taken apart elsewhere. */

@@ -347,7 +347,8 @@ async function look() {
             const status = await ask('page/status?after=' + (samples.at(-1)?.time ?? 0));
             document.body.classList.remove('old');
             showHealth(status);
-            byId('who').textContent = location.host + (status.client_port ? ', client port ' + status.client_port : '');
+            byId('who').textContent = location.host + (status.client_port > 0 ? ', client port ' + status.client_port : '')
+                + (status.secure_client_port > 0 ? ', TLS client port ' + status.secure_client_port : '');
             showEnsemble(status);
             showRole(status.self);
             showMigration(status.migration);

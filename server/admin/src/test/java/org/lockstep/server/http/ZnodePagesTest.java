@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.state.acl.DigestAuth;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.Id;
 
@@ -44,6 +45,7 @@ class ZnodePagesTest {
         Path key = Files.createFile(directory.resolve("key.pem"));
         String tls = "ssl.keyStore.location=" + key;
         assertNotNull(refusal(BOB, "secureClientPort=2281", tls));
+        assertNull(refusal(new Identities(List.of(DigestAuth.SUPER)), "secureClientPort=2281", tls));
         assertNull(refusal(BOB, "secureClientPort=2281", tls, "ssl.clientAuth=none"));
         assertNull(refusal(BOB, "secureClientPort=2281", tls, "clientPort=2181"));
         assertNull(refusal(BOB, "secureClientPort=2281", tls, "admin.forceHttps=true", "admin.needClientAuth=true",

@@ -75,19 +75,30 @@ public final class ConfigOutline {
 
     /** Prefers the plain port to the one for TLS. Empty if the configuration has neither. */
     public Optional<ClientAddress> clientAddress() {
-        // Without myid, the best guess is that all servers use the same port.
-        EnsembleServer line = self != null || servers.isEmpty() ? self : servers.get(0);
+        EnsembleServer line = ownLine();
         Optional<ClientAddress> plain = address(
                 Setting.CLIENT_PORT,
                 line == null ? -1 : line.clientPort(),
                 Setting.CLIENT_PORT_ADDRESS,
                 self == null ? null : self.clientHost());
-        Optional<ClientAddress> secure = address(
+        return plain.filter(address -> address.port() != 0)
+                .or(this::secureAddress)
+                .or(() -> plain);
+    }
+
+    /** The port for TLS. Empty if the configuration has none. */
+    public Optional<ClientAddress> secureAddress() {
+        EnsembleServer line = ownLine();
+        return address(
                 Setting.SECURE_CLIENT_PORT,
                 line == null ? -1 : line.securePort(),
                 Setting.SECURE_CLIENT_PORT_ADDRESS,
                 self == null ? null : self.secureHost());
-        return plain.filter(address -> address.port() != 0).or(() -> secure).or(() -> plain);
+    }
+
+    /** Without myid, the best guess is that all servers use the same port. */
+    private @Nullable EnsembleServer ownLine() {
+        return self != null || servers.isEmpty() ? self : servers.get(0);
     }
 
     private Optional<ClientAddress> address(

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.jute.InputArchive;
 import org.apache.jute.OutputArchive;
@@ -33,20 +34,20 @@ import org.lockstep.zkfiles.ZooKeeperDataException;
 final class ClientZnodes implements Znodes {
     private static final int SESSION_TIMEOUT_MILLIS = 30_000;
 
-    private final String server;
-    private final String user;
+    private final Restore.Target target;
     private final Client client;
 
     /** ZooKeeper's client, which can also send a request that only Lockstep knows. */
     @SuppressWarnings("try") // ZooKeeper.close() throws InterruptedException
     private static final class Client extends ZooKeeper {
-        Client(String server) throws IOException {
-            super(server, SESSION_TIMEOUT_MILLIS, event -> { }, withLargeReplies());
+        Client(Restore.Target target) throws IOException {
+            super(target.connectString(), SESSION_TIMEOUT_MILLIS, event -> { }, withLargeReplies(target.clientProperties()));
         }
 
         /** By default the client drops its connection at a reply above 1 MB: a long listing, or the largest data with its stat. */
-        private static ZKClientConfig withLargeReplies() {
+        private static ZKClientConfig withLargeReplies(Map<String, String> properties) {
             ZKClientConfig config = new ZKClientConfig();
+            properties.forEach(config::setProperty);
             if (config.getProperty(ZKConfig.JUTE_MAXBUFFER) == null) {
                 config.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(Integer.MAX_VALUE));
             }
@@ -72,18 +73,14 @@ final class ClientZnodes implements Znodes {
         }
     }
 
-    /**
-     * @param server a ZooKeeper connect string
-     * @param user a name and a password, with a colon between them; null for none
-     */
-    ClientZnodes(String server, String user) throws IOException {
-        this.server = server;
-        this.user = user;
+    ClientZnodes(Restore.Target target) throws IOException {
+        this.target = target;
         try {
-            client = new Client(server);
+            client = new Client(target);
         } catch (IllegalArgumentException e) {
-            throw new ZooKeeperDataException("invalid connect string '" + server + "': " + e.getMessage(), e);
+            throw new ZooKeeperDataException("invalid connect string '" + target.connectString() + "': " + e.getMessage(), e);
         }
+        String user = target.user();
         if (user != null) {
             client.addAuthInfo("digest", user.getBytes(StandardCharsets.UTF_8));
         }
@@ -186,10 +183,10 @@ final class ClientZnodes implements Znodes {
     /** The paths of stats are the server's own, so a chroot rules them out. */
     @Override
     public boolean acceptsStats() {
-        if (new ConnectStringParser(server).getChrootPath() != null) {
+        if (new ConnectStringParser(target.connectString()).getChrootPath() != null) {
             return false;
         }
-        try (ClientZnodes probe = new ClientZnodes(server, user)) { // Apache ZooKeeper hangs up after an unknown request
+        try (ClientZnodes probe = new ClientZnodes(target)) { // Apache ZooKeeper hangs up after an unknown request
             // Even a refused request enters the log, where it would end a continuous backup that is subject to ACLs.
             List<ClientInfo> identities = ask(probe.client::whoAmI);
             boolean mayBeSuper = identities == null

@@ -1,7 +1,7 @@
 package org.lockstep.backup;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.List;
 import java.util.function.Consumer;
 import org.lockstep.state.migration.MigrationRequest;
@@ -23,7 +23,7 @@ final class LinkZnodes implements Znodes {
     private long keptAliveNanos = System.nanoTime();
 
     /** @param auth user and password, with a colon between them */
-    LinkZnodes(InetSocketAddress server, String auth) throws IOException {
+    LinkZnodes(Socket server, String auth) throws IOException {
         link = new ClientLink(server, false);
         int error = link.authenticate(auth);
         if (error != ErrorCode.OK) {

@@ -2,8 +2,8 @@ package org.lockstep.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import org.lockstep.files.DataDirectoryException;
+import org.lockstep.wire.SocketSource;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.ZooKeeperTree;
@@ -24,18 +24,17 @@ public record LiveRestore(long zxid, String summary) {
     /**
      * Takes the snapshot to the disk, checks it whole, and only then begins.
      *
-     * @param server takes clients in plain text
      * @param auth the super user and its password, with a colon between them
      * @throws IOException when the snapshot is damaged: nothing was changed
      * @throws LiveRestoreSpace.ExceededException instead of filling a disk
      * @throws ZooKeeperDataException when a write failed: the message says of which node, and what was written stays
      */
-    public static LiveRestore run(InputStream snapshot, InetSocketAddress server, String auth, LiveRestoreSpace space) throws IOException {
+    public static LiveRestore run(InputStream snapshot, SocketSource server, String auth, LiveRestoreSpace space) throws IOException {
         String[] last = new String[1];
         Progress progress = Progress.lines(line -> LOG.info("Restore: {}", line));
         try (SubtreeRestore restore = new SubtreeRestore(ZooKeeperTree.ROOT, false, true, space, progress, line -> last[0] = line)) {
             SnapshotCheck found = restore.load(snapshot);
-            restore.run(() -> new LinkZnodes(server, auth));
+            restore.run(() -> new LinkZnodes(server.connect(), auth));
             return new LiveRestore(found.zxid(), last[0]);
         } catch (Znodes.FailedException e) {
             throw new ZooKeeperDataException(e.getMessage() + "; the restore is incomplete; send the same snapshot again to resume", e);

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -70,13 +71,31 @@ public final class Restore {
     }
 
     /**
-     * Makes the znodes at and below {@code path} match the backup. Authenticates with {@code ZK_AUTH} if that is set.
+     * A running ensemble, and how to connect to it.
      *
-     * @param server a ZooKeeper connect string
+     * @param user {@code USER:PASSWORD}, or null
+     * @param clientProperties for ZooKeeper's client, on top of the system properties
+     */
+    public record Target(String connectString, @Nullable String user, Map<String, String> clientProperties) {
+        @Override
+        public String toString() {
+            return connectString;
+        }
+    }
+
+    /** Like {@link #toServer(Target, String, boolean, boolean, Consumer)}, as an anonymous client. */
+    public void toServer(String connectString, String path, boolean dryRun, boolean deletes, Consumer<String> out)
+            throws IOException {
+        toServer(new Target(connectString, null, Map.of()), path, dryRun, deletes, out);
+    }
+
+    /**
+     * Makes the znodes at and below {@code path} match the backup.
+     *
      * @param deletes whether to delete znodes that are not in the backup
      * @param out receives one line for each difference, then a summary
      */
-    public void toServer(String server, String path, boolean dryRun, boolean deletes, Consumer<String> out)
+    public void toServer(Target server, String path, boolean dryRun, boolean deletes, Consumer<String> out)
             throws IOException {
         Path work = isContinuous() ? Files.createTempDirectory("zkRestore") : null;
         try (SubtreeRestore restore =
@@ -87,7 +106,7 @@ public final class Restore {
             } catch (IOException e) {
                 throw damaged(snapshot, e);
             }
-            restore.run(() -> new ClientZnodes(server, System.getenv("ZK_AUTH")));
+            restore.run(() -> new ClientZnodes(server));
         } catch (Znodes.FailedException e) {
             throw new ZooKeeperDataException(
                     "a request to " + server + " failed: " + e.getMessage()

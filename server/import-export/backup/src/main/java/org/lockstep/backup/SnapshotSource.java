@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 
 /** The admin server of a running server, which is asked for its state. */
 public final class SnapshotSource {
@@ -29,11 +30,11 @@ public final class SnapshotSource {
     private static final int ERROR_BYTES_MAX = 16 << 10;
     private static final Pattern ERROR = Pattern.compile("\"error\"\\s*:\\s*\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
-    private final HttpClient http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(10)).build();
     private final String server;
     private final Locator locator;
     private final String credentials;
     private final Duration timeout;
+    private HttpClient http;
 
     /** The server says no; the message says why. */
     public static final class RefusedException extends IOException {
@@ -72,11 +73,16 @@ public final class SnapshotSource {
     /** Finds the admin server's {@code http[s]://HOST:PORT}, on any thread. */
     public interface Locator {
         String url() throws IOException;
+
+        /** Asked only for an https URL. Null for the JDK's default. */
+        default SSLContext tls() throws IOException {
+            return null;
+        }
     }
 
-    /** As the user of the environment variable {@code ZK_AUTH}. */
+    /** Without a password. */
     SnapshotSource(String server) {
-        this(server, System.getenv("ZK_AUTH"), Duration.ofSeconds(DEFAULT_TIMEOUT_SECONDS));
+        this(server, null, Duration.ofSeconds(DEFAULT_TIMEOUT_SECONDS));
     }
 
     /**
@@ -127,12 +133,24 @@ public final class SnapshotSource {
     /** The same with a timeout of at most {@code patience}. */
     HttpResponse<InputStream> ask(String parameters, Duration patience) throws IOException, InterruptedException {
         Duration limit = patience.compareTo(timeout) < 0 ? patience : timeout;
-        HttpRequest request = HttpRequest.newBuilder(URI.create(locator.url() + "/commands/snapshot?" + parameters))
+        String url = locator.url();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/commands/snapshot?" + parameters))
                 .header("Authorization", "digest " + credentials).timeout(limit).build();
         try {
-            return accepted(http.send(request, head -> new TimedBody(limit)));
+            return accepted(client(url).send(request, head -> new TimedBody(limit)));
         } catch (HttpTimeoutException e) {
             throw e instanceof HttpConnectTimeoutException ? e : TimedBody.timedOut(limit);
+        }
+    }
+
+    private HttpClient client(String url) throws IOException {
+        SSLContext tls = url.startsWith("https:") ? locator.tls() : null;
+        synchronized (this) {
+            if (http == null || tls != null && http.sslContext() != tls) {
+                HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(10));
+                http = (tls == null ? builder : builder.sslContext(tls)).build();
+            }
+            return http;
         }
     }
 

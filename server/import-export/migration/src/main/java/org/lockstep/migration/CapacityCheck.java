@@ -7,6 +7,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.wire.Dialer;
 
 /** Estimates from both sides' {@code mntr} whether the new servers' limits hold the old ensemble's clients. */
 @NullMarked
@@ -59,9 +60,12 @@ final class CapacityCheck {
                 "raise the limit of open files (ulimit -n)");
     }
 
-    static CapacityCheck of(OldEnsemble old, List<InetSocketAddress> newServers) {
+    static CapacityCheck of(Dialer dialer, OldEnsemble old, List<InetSocketAddress> newServers) {
         return new CapacityCheck(
-                ask(old.clients(), WATCH_COUNT), old.servers().size(), ask(newServers, WATCH_LIMIT), newServers.size());
+                ask(dialer, old.clients(), WATCH_COUNT),
+                old.servers().size(),
+                ask(dialer, newServers, WATCH_LIMIT),
+                newServers.size());
     }
 
     /** For the operator. */
@@ -94,9 +98,9 @@ final class CapacityCheck {
                 .summaryStatistics();
     }
 
-    private static List<Map<String, Long>> ask(List<InetSocketAddress> servers, String requiredKey) {
+    private static List<Map<String, Long>> ask(Dialer dialer, List<InetSocketAddress> servers, String requiredKey) {
         return servers.stream()
-                .map(server -> parse(ServerReport.ask(server, "mntr")))
+                .map(server -> parse(ServerReport.ask(dialer, server, "mntr")))
                 .filter(numbers -> numbers.containsKey(requiredKey))
                 .toList();
     }

@@ -103,7 +103,8 @@ public final class CutOver {
     /** Who gives a client a session has a majority, and knows who belongs to it now. */
     private void askOldEnsemble() throws IOException {
         try {
-            old = OldEnsemble.ask(old.clients()); // the session comes and goes: transactions, whose digests can be compared
+            // the session comes and goes: transactions, whose digests can be compared
+            old = OldEnsemble.ask(link.dialer(), old.clients());
         } catch (IOException | ZooKeeperDataException e) {
             endedBefore = old.isMajorityGone(plan.gone());
             if (!endedBefore) {
@@ -155,9 +156,9 @@ public final class CutOver {
      */
     private void requireSameCount() throws InterruptedException {
         for (int i = 0; i < COUNT_ATTEMPTS; i++) {
-            ServerReport before = ServerReport.ofLeader(old.clients());
+            ServerReport before = ServerReport.ofLeader(link.dialer(), old.clients());
             MigrationStatus here = link.status();
-            ServerReport after = before == null ? null : ServerReport.ofLeader(old.clients());
+            ServerReport after = before == null ? null : ServerReport.ofLeader(link.dialer(), old.clients());
             if (after != null && before.equals(after) && before.zxid() == here.zxid()) {
                 if (before.nodeCount() != here.nodeCount()) {
                     throw new ZooKeeperDataException("the old leader counts " + before.nodeCount() + " znodes, but "

@@ -121,7 +121,7 @@ final class LiveCopy implements Runnable {
     /** Its servers may have been replaced meanwhile. One that serves all the while, and never lets anybody in, will not later. */
     private void askAgain(IOException whyNotJoined) {
         try {
-            old = OldEnsemble.ask(old.clients());
+            old = OldEnsemble.ask(link.dialer(), old.clients());
             refusals++;
         } catch (IOException | ZooKeeperDataException e) {
             refusals = 0;

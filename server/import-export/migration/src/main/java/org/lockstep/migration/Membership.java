@@ -5,7 +5,9 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.wire.Dialer;
 import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.IoErrors;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
@@ -19,16 +21,18 @@ import org.lockstep.zkfiles.io.ClientLink;
 public final class Membership {
     private static final long ANY_VERSION = -1;
 
+    private final Dialer dialer;
     private final List<InetSocketAddress> servers;
 
     /** Uses the first of these client ports that accepts a session. */
-    public Membership(List<InetSocketAddress> servers) {
+    public Membership(Dialer dialer, List<InetSocketAddress> servers) {
+        this.dialer = dialer;
         this.servers = List.copyOf(servers);
     }
 
     /** The contents of {@code /zookeeper/config}, which are empty on a standalone server. */
     public String list() throws IOException {
-        try (ClientLink link = connect()) {
+        try (ClientLink link = connect(dialer)) {
             return listIn(link.getConfig());
         }
     }
@@ -44,7 +48,7 @@ public final class Membership {
     }
 
     private String reconfig(@Nullable String joining, @Nullable String leaving, String auth) throws IOException {
-        try (ClientLink link = connect()) {
+        try (ClientLink link = connect(dialer.forPassword())) {
             if (link.authenticate(auth) != ErrorCode.OK) {
                 throw new IOException("the server does not accept digest authentication");
             }
@@ -56,14 +60,14 @@ public final class Membership {
         }
     }
 
-    private ClientLink connect() throws IOException {
+    private ClientLink connect(Dialer through) throws IOException {
         IOException last = new IOException("no address given");
         for (InetSocketAddress address : servers) {
             try {
-                return new ClientLink(address, false);
+                return new ClientLink(through, address, false);
             } catch (IOException e) {
                 String name = address.getHostString() + ':' + address.getPort();
-                String reason = address.isUnresolved() ? "unknown host" : e.getMessage();
+                String reason = IoErrors.reason(e);
                 last = new IOException("cannot connect to " + name + " (" + reason + ")", e);
             }
         }

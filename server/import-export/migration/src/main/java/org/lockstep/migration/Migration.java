@@ -8,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.state.migration.MigrationRequest;
 import org.lockstep.state.tables.MigrationStatus;
 import org.lockstep.state.tables.MigrationStatus.Phase;
+import org.lockstep.wire.Dialer;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 
 /**
@@ -20,6 +21,7 @@ public final class Migration {
     private static final int TIMEOUT_MILLIS = 15_000;
     private static final int NO_TIMEOUT = Integer.MAX_VALUE;
 
+    private final Dialer dialer;
     private final List<InetSocketAddress> servers;
     private final String auth;
     private final Consumer<String> log;
@@ -27,11 +29,13 @@ public final class Migration {
     /**
      * Prepares a step, without connecting yet.
      *
+     * @param dialer connects to the client ports of both ensembles
      * @param servers client ports of the Lockstep ensemble
      * @param auth {@code super:PASSWORD} for that ensemble
      * @param log receives progress messages
      */
-    public Migration(List<InetSocketAddress> servers, String auth, Consumer<String> log) {
+    public Migration(Dialer dialer, List<InetSocketAddress> servers, String auth, Consumer<String> log) {
+        this.dialer = dialer;
         this.servers = List.copyOf(servers);
         this.auth = auth;
         this.log = log;
@@ -44,10 +48,10 @@ public final class Migration {
             if (start.phase() == Phase.TAKEN_OVER || start.phase() == Phase.CANCELLING) {
                 throw new ZooKeeperDataException("cannot start a migration: " + MigrationText.of(start));
             }
-            OldEnsemble old = OldEnsemble.ask(from);
+            OldEnsemble old = OldEnsemble.ask(dialer, from);
             log.accept("Following " + old.lines());
-            SettingsComparison.of(from, servers).forEach(log);
-            CapacityCheck.of(old, servers).lines().forEach(log);
+            SettingsComparison.of(dialer, from, servers).forEach(log);
+            CapacityCheck.of(dialer, old, servers).lines().forEach(log);
             new LiveCopy(old, link, bytesPerSecond, log).run();
             MigrationStatus end = link.status();
             log.accept("Stopped following: " + MigrationText.of(end));
@@ -91,7 +95,7 @@ public final class Migration {
                 throw new ZooKeeperDataException(
                         "the new ensemble is not following ZooKeeper: " + MigrationText.of(status));
             }
-            OldEnsemble old = from.isEmpty() ? OldEnsemble.of(status.source()) : OldEnsemble.ask(from);
+            OldEnsemble old = from.isEmpty() ? OldEnsemble.of(status.source()) : OldEnsemble.ask(dialer, from);
             requireCapacity(old, plan);
             try (MigrationLink copyLink = connect(NO_TIMEOUT)) {
                 LiveCopy copy = new LiveCopy(old, copyLink, Long.MAX_VALUE, line -> {});
@@ -106,7 +110,7 @@ public final class Migration {
     }
 
     private void requireCapacity(OldEnsemble old, CutOver.Plan plan) {
-        CapacityCheck check = CapacityCheck.of(old, servers);
+        CapacityCheck check = CapacityCheck.of(dialer, old, servers);
         check.lines().forEach(log);
         if (check.isExceeded() && !plan.risks().contains(CutOver.Risk.OVER_LIMITS)) {
             throw new ZooKeeperDataException("the old ensemble's clients exceed the new servers' limits; nothing was"
@@ -115,12 +119,12 @@ public final class Migration {
     }
 
     private MigrationLink connect(int timeoutMillis) {
-        return new MigrationLink(servers, auth, timeoutMillis, log);
+        return new MigrationLink(dialer, servers, auth, timeoutMillis, log);
     }
 
-    private static String lag(MigrationStatus status) {
+    private String lag(MigrationStatus status) {
         ServerReport leader =
-                ServerReport.ofLeader(OldEnsemble.of(status.source()).clients());
+                ServerReport.ofLeader(dialer, OldEnsemble.of(status.source()).clients());
         if (leader == null) {
             return "lag unknown: the old ensemble has no leader, or srvr is not in its 4lw.commands.whitelist";
         }

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.lockstep.state.acl.DigestAuth;
 import org.lockstep.state.migration.MigrationRequest;
 import org.lockstep.state.tables.MigrationStatus;
+import org.lockstep.wire.Dialer;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
@@ -29,6 +30,7 @@ final class MigrationLink implements Closeable {
     private static final int BREAKS_MAX = 5;
     private static final int USUAL_REQUEST_BYTES_MAX = 1_000_000;
 
+    private final Dialer dialer;
     private final List<InetSocketAddress> servers;
     private final String auth;
     private final int patienceMillis;
@@ -47,11 +49,17 @@ final class MigrationLink implements Closeable {
      * @param patienceMillis how long to look for a server before it is given up
      * @param out is told what it waits for
      */
-    MigrationLink(List<InetSocketAddress> servers, String auth, int patienceMillis, Consumer<String> out) {
+    MigrationLink(Dialer dialer, List<InetSocketAddress> servers, String auth, int patienceMillis, Consumer<String> out) {
+        this.dialer = dialer;
         this.servers = servers;
         this.auth = auth;
         this.patienceMillis = patienceMillis;
         this.out = out;
+    }
+
+    /** For the migration's other connections, to either ensemble. */
+    Dialer dialer() {
+        return dialer;
     }
 
     /** Sends a request; waits only when too much is under way. */
@@ -134,7 +142,7 @@ final class MigrationLink implements Closeable {
         while (link == null) {
             InetSocketAddress server = servers.get(next++ % servers.size());
             try {
-                ClientLink made = new ClientLink(server, true);
+                ClientLink made = new ClientLink(dialer.forPassword(), server, true);
                 made.authenticate(auth);
                 link = made;
             } catch (IOException e) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.lockstep.wire.Dialer;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.io.ClientLink;
@@ -55,10 +56,10 @@ record OldEnsemble(String lines, List<Server> servers, List<InetSocketAddress> c
     }
 
     /** Asks the first of {@code addresses} that answers, as any client may. */
-    static OldEnsemble ask(List<InetSocketAddress> addresses) throws IOException {
+    static OldEnsemble ask(Dialer dialer, List<InetSocketAddress> addresses) throws IOException {
         IOException last = new IOException("no address given");
         for (InetSocketAddress address : addresses) {
-            try (ClientLink link = new ClientLink(address, false)) {
+            try (ClientLink link = new ClientLink(dialer, address, false)) {
                 ClientLink.Answer answer = link.getConfig();
                 String membership = answer.error() == 0 ? answer.text() : "";
                 if (membership.isEmpty()) {

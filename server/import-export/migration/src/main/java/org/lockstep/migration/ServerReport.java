@@ -2,6 +2,7 @@ package org.lockstep.migration;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.lockstep.wire.Dialer;
 import org.lockstep.wire.WordClient;
 
 /**
@@ -15,13 +16,14 @@ record ServerReport(boolean isLeader, long zxid, long nodeCount) {
     private static final int ANSWER_MILLIS = 2_000;
 
     /** The leader's; null when none of {@code servers} says that it leads. */
-    static ServerReport ofLeader(List<InetSocketAddress> servers) {
-        return servers.stream().map(server -> read(ask(server, "srvr"))).filter(ServerReport::isLeader).findFirst().orElse(null);
+    static ServerReport ofLeader(Dialer dialer, List<InetSocketAddress> servers) {
+        return servers.stream().map(server -> read(ask(dialer, server, "srvr")))
+                .filter(ServerReport::isLeader).findFirst().orElse(null);
     }
 
     /** The answer to a four-letter word; empty from a server that is down. */
-    static String ask(InetSocketAddress server, String word) {
-        return WordClient.ask(server, word, ANSWER_MILLIS);
+    static String ask(Dialer dialer, InetSocketAddress server, String word) {
+        return WordClient.ask(dialer, server, word, ANSWER_MILLIS);
     }
 
     private static ServerReport read(String text) {

@@ -3,6 +3,7 @@ package org.lockstep.migration;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.lockstep.wire.Dialer;
 
 /** Settings are no data and do not come along. Compares those that clients would notice, as far as servers tell them. */
 final class SettingsComparison {
@@ -12,9 +13,9 @@ final class SettingsComparison {
     private SettingsComparison() {}
 
     /** Lines for the operator, from the first server of each side that answers {@code conf}. */
-    static List<String> of(List<InetSocketAddress> oldServers, List<InetSocketAddress> newServers) {
-        String old = conf(oldServers);
-        String young = conf(newServers);
+    static List<String> of(Dialer dialer, List<InetSocketAddress> oldServers, List<InetSocketAddress> newServers) {
+        String old = conf(dialer, oldServers);
+        String young = conf(dialer, newServers);
         if (old == null || young == null) {
             return List.of("conf is not in the 4lw.commands.whitelist of both ensembles, so compare these settings by hand: " + String.join(", ", TOLD)
                     + ", " + UNTOLD);
@@ -30,8 +31,8 @@ final class SettingsComparison {
         return lines;
     }
 
-    private static String conf(List<InetSocketAddress> servers) {
-        return servers.stream().map(server -> ServerReport.ask(server, "conf")).filter(text -> text.contains("tickTime="))
+    private static String conf(Dialer dialer, List<InetSocketAddress> servers) {
+        return servers.stream().map(server -> ServerReport.ask(dialer, server, "conf")).filter(text -> text.contains("tickTime="))
                 .findFirst().orElse(null);
     }
 

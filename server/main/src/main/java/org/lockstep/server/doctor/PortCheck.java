@@ -7,12 +7,17 @@ import java.net.ServerSocket;
 import org.lockstep.replica.view.RoleReport;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.AdminConfig;
+import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.tls.ServerStores;
+import org.lockstep.server.tls.ToolTls;
 import org.lockstep.wire.WordClient;
 
 /** Whether the server's own ports are free, or taken by itself; and the role that it reports there if it runs. */
 final class PortCheck {
     private static final int ANSWER_MILLIS_MAX = 2000;
+    private static final int TLS_MILLIS_MAX = 5000;
+    private static final int ANSWER_BYTES_MAX = 64 << 10;
 
     private final Report report;
     private final RunningServer server;
@@ -37,7 +42,7 @@ final class PortCheck {
             check.look("secureClientPort", config.secureBindAddress());
         }
         if (config.bindAddress() == null && RunningServer.isUsing(config.dataDir())) {
-            report.ok("role", "not checked, because this server accepts only TLS; lockstep status shows it");
+            check.reportRoleOverTls(config);
         }
         check.look("clientPortUntilTakeover", config.addressUntilTakeover());
         if (!config.ensemble().standalone()) {
@@ -50,6 +55,17 @@ final class PortCheck {
                 admin.metricsEnabled() ? new InetSocketAddress(admin.metricsAddress(), admin.metricsPort()) : null);
         check.look("metricsProvider.httpsPort",
                 admin.metricsHttps() == null ? null : new InetSocketAddress(admin.metricsAddress(), admin.metricsHttps().port()));
+    }
+
+    private void reportRoleOverTls(ServerConfig config) {
+        try {
+            String answer = ToolTls.of(System.getenv(), ServerStores.of(config)).withoutNameCheck()
+                    .ask(reachable(config.secureBindAddress()), false, "srvr", ANSWER_BYTES_MAX, TLS_MILLIS_MAX);
+            RoleText.parse(answer)
+                    .ifPresent(role -> reportRole(role, RoleText.field(answer, RoleText.PENDING_LIST), config.secureClientPort()));
+        } catch (IOException | ConfigException e) {
+            report.warn("role", "not checked, because the connection to secureClientPort failed: " + e.getMessage());
+        }
     }
 
     /** The server that answers at the client port may be another one, which {@link #look} has reported then. */
@@ -93,7 +109,11 @@ final class PortCheck {
 
     /** What the server there says of itself; empty when nobody does. */
     private static String srvr(InetSocketAddress address) {
+        return WordClient.ask(reachable(address), "srvr", ANSWER_MILLIS_MAX);
+    }
+
+    private static InetSocketAddress reachable(InetSocketAddress address) {
         InetAddress host = address.getAddress().isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address.getAddress();
-        return WordClient.ask(new InetSocketAddress(host, address.getPort()), "srvr", ANSWER_MILLIS_MAX);
+        return new InetSocketAddress(host, address.getPort());
     }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.server.http.Json;
 
 /**
@@ -39,11 +40,8 @@ public record HistoryResponse(String json, Map<?, ?> fields) {
     }
 
     /** @param credentials {@code USER:PASSWORD}, or null to see only what everybody may read */
-    public static HistoryResponse fetch(URI url, @Nullable String credentials) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection();
-        connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
-        connection.setReadTimeout(READ_TIMEOUT_MILLIS);
-        connection.setInstanceFollowRedirects(false);
+    public static HistoryResponse fetch(Connector connector, URI url, @Nullable String credentials) throws IOException {
+        HttpURLConnection connection = connector.request(url, CONNECT_TIMEOUT_MILLIS, READ_TIMEOUT_MILLIS);
         if (credentials != null) {
             connection.setRequestProperty(
                     "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
@@ -73,7 +71,8 @@ public record HistoryResponse(String json, Map<?, ?> fields) {
         if (fields.get("error") instanceof String error) {
             boolean denied =
                     status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN;
-            throw new RefusedException(error + (denied ? " (this command reads ZK_AUTH=USER:PASSWORD)" : ""));
+            throw new RefusedException(
+                    error + (denied ? " (this command reads ZK_SUPER_PASSWORD_FILE, or ZK_AUTH=USER:PASSWORD)" : ""));
         }
         throw new IOException("unexpected response with HTTP status " + status);
     }

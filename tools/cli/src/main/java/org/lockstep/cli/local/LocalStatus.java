@@ -7,11 +7,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ConfigOutline;
 import org.lockstep.server.config.ConfigOutline.ClientAddress;
 import org.lockstep.server.config.Setting;
 import org.lockstep.server.doctor.RunningServer;
+import org.lockstep.server.tls.ServerStores;
+import org.lockstep.server.tls.ToolTls;
+import org.lockstep.wire.IoErrors;
 
 /**
  * {@code zkServer.sh status}. Standard output and the exit code are ZooKeeper's, because scripts match on them.
@@ -24,14 +28,15 @@ public final class LocalStatus {
     /** Takes the path of zoo.cfg, and that of the pid file or an empty string for the default. */
     public static void main(String[] arguments) {
         try {
-            System.exit(print(ConfigOutline.read(arguments[0]), arguments[1]) ? 0 : 1);
+            System.exit(print(arguments[0], arguments[1]) ? 0 : 1);
         } catch (ConfigException e) {
             System.err.println("Error: " + e.getMessage());
             System.exit(1);
         }
     }
 
-    private static boolean print(ConfigOutline config, String pidFile) {
+    private static boolean print(String zooCfg, String pidFile) throws ConfigException {
+        ConfigOutline config = ConfigOutline.read(zooCfg);
         Optional<ClientAddress> found = config.clientAddress();
         if (config.number(Setting.CLIENT_PORT).isEmpty() && config.hasDynamicFile()) {
             System.out.println("Client port not found in static config file. Looking in dynamic config file.");
@@ -46,7 +51,15 @@ public final class LocalStatus {
         ClientAddress address = found.get();
         System.out.println("Client port found: " + address.port() + ". Client address: " + address.host()
                 + ". Client SSL: " + address.tls() + ".");
-        List<String> reply = ClientPort.srvr(address);
+        List<String> reply = List.of();
+        String tlsFailure = "";
+        try {
+            reply = address.tls()
+                    ? ClientPort.srvr(address, ToolTls.of(System.getenv(), ServerStores.of(Path.of(zooCfg))))
+                    : ClientPort.srvr(address);
+        } catch (IOException e) {
+            tlsFailure = Connector.isUnreachable(e) ? "" : IoErrors.reason(e);
+        }
         if (ClientPort.isServing(reply)) {
             reply.stream()
                     .filter(line -> line.startsWith("View: ") || line.startsWith("Fsync policy: "))
@@ -56,6 +69,8 @@ public final class LocalStatus {
         }
         if (ClientPort.isWaiting(reply)) {
             System.err.println(MissingVoters.find(config).explain(reply));
+        } else if (!tlsFailure.isEmpty()) {
+            System.err.println("The TLS connection to port " + address.port() + " failed: " + tlsFailure);
         } else {
             explainSilence(config, address, pidFile);
         }
@@ -72,10 +87,6 @@ public final class LocalStatus {
         if (running) {
             System.err.println("The server is running, but does not answer on port " + address.port()
                     + ". It may be loading its data or waiting to take over from ZooKeeper; see its log.");
-        }
-        if (address.tls()) {
-            System.err.println(
-                    "The server accepts only TLS: set a trust store in CLIENT_JVMFLAGS (see docs/security.md).");
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.status.ServerList.Server;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerIds;
@@ -28,55 +29,64 @@ import org.lockstep.wire.IoErrors;
 public final class Discovery {
     private static final String ADD_PORT = "end its server.N line with ;PORT, or give its address too";
 
+    private final Probe probe;
     private final Consumer<String> warnings;
     /** The responses at the addresses where the search starts. */
     private final List<ServerStatus> seeds;
     /** By {@link Endpoint#key}, so that no timeout is waited for twice. */
     private final Map<String, CompletableFuture<ServerStatus>> probes = new ConcurrentHashMap<>();
 
-    private Discovery(List<Endpoint> endpoints, Consumer<String> warnings) {
+    private Discovery(Connector connector, List<Endpoint> endpoints, boolean kindUnknown, Consumer<String> warnings) {
+        this.probe = new Probe(connector);
         this.warnings = warnings;
         Set<String> keys = new HashSet<>();
-        seeds = Probe.statuses(
-                endpoints.stream().filter(each -> keys.add(each.key())).toList());
+        seeds = probe.statuses(
+                endpoints.stream().filter(each -> keys.add(each.key())).toList(), kindUnknown);
         seeds.stream()
                 .filter(seed -> !seed.responded())
                 .forEach(seed -> probes.put(seed.reached().key(), CompletableFuture.completedFuture(seed)));
     }
 
     /** Starts from client ports or admin ports, each {@code HOST:PORT}. */
-    public static StatusReport fromAddresses(List<String> addresses, Consumer<String> warnings) throws ConfigException {
+    public static StatusReport fromAddresses(Connector connector, List<String> addresses, Consumer<String> warnings)
+            throws ConfigException {
         List<Endpoint> endpoints = new ArrayList<>();
         for (String address : addresses) {
-            endpoints.add(Endpoint.parse(address.replaceFirst("^http://([^/]*)/?$", "$1")));
+            endpoints.add(Endpoint.parse(address.replaceFirst("^https?://([^/]*)/?$", "$1")));
         }
-        Discovery discovery = new Discovery(endpoints, warnings);
+        Discovery discovery =
+                new Discovery(connector, endpoints, connector.tls().isExpected(), warnings);
         return discovery.warnOfUnchecked(
                 discovery.membership().map(discovery::check).orElseGet(() -> discovery.seedsOnly(false)));
     }
 
     /** Starts from the servers that a configuration lists, or from the one that it describes. */
-    public static StatusReport fromFile(Properties settings, Consumer<String> warnings) throws ConfigException {
-        Endpoint own = ServerList.ownPort(settings);
+    public static StatusReport fromFile(Connector connector, Properties settings, Consumer<String> warnings)
+            throws ConfigException {
+        Endpoint own = ServerList.ownPort(settings, false);
         ServerList file = ServerList.of(settings, own);
-        Discovery discovery = new Discovery(clientPorts(file, own), warnings);
+        Discovery discovery = new Discovery(connector, clientPorts(file, own, false), false, warnings);
         return discovery.warnOfUnchecked(discovery.checkAgainst(file));
     }
 
-    /** The addresses at which {@link #fromFile} starts. */
-    public static List<String> clientAddresses(Properties settings) throws ConfigException {
-        Endpoint own = ServerList.ownPort(settings);
-        return clientPorts(ServerList.of(settings, own), own).stream()
+    /** The addresses at which {@link #fromFile} starts. With {@code tls}, ports for TLS come before plaintext ones. */
+    public static List<String> clientAddresses(Properties settings, boolean tls) throws ConfigException {
+        Endpoint own = ServerList.ownPort(settings, tls);
+        ServerList file = ServerList.of(settings, own);
+        return clientPorts(file, own, tls).stream()
                 .map(Endpoint::address)
                 .distinct()
                 .toList();
     }
 
-    private static List<Endpoint> clientPorts(ServerList file, @Nullable Endpoint own) throws ConfigException {
+    private static List<Endpoint> clientPorts(ServerList file, @Nullable Endpoint own, boolean tls)
+            throws ConfigException {
         List<Endpoint> endpoints = file.servers().isEmpty()
                 ? Stream.ofNullable(own).toList()
                 : file.servers().stream()
-                        .flatMap(server -> server.endpoints().stream().limit(1))
+                        .flatMap(server -> server.endpoints().stream()
+                                .sorted(Comparator.comparing(each -> tls && !each.tls()))
+                                .limit(1))
                         .toList();
         if (endpoints.isEmpty()) {
             throw new ConfigException("the configuration has no client port; set clientPort, or give HOST:PORT");
@@ -106,7 +116,7 @@ public final class Discovery {
         for (ServerStatus source : sources) {
             Endpoint endpoint = source.reached();
             try {
-                ServerList list = ServerList.of(Probe.membership(endpoint), endpoint);
+                ServerList list = ServerList.of(probe.membership(endpoint), endpoint);
                 if (!list.servers().isEmpty()) {
                     return Optional.of(list);
                 }
@@ -188,7 +198,7 @@ public final class Discovery {
                 .filter(seed -> seed.address().equals(endpoint.address()))
                 .findFirst()
                 .orElse(endpoint);
-        return probes.computeIfAbsent(endpoint.key(), key -> Probe.status(known))
+        return probes.computeIfAbsent(endpoint.key(), key -> probe.status(known, false))
                 .join();
     }
 

@@ -9,11 +9,8 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Set;
-import javax.net.ssl.SSLException;
-import org.apache.zookeeper.client.ZKClientConfig;
-import org.apache.zookeeper.common.ClientX509Util;
-import org.apache.zookeeper.common.X509Exception;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.server.config.ConfigException;
 
 /**
@@ -58,27 +55,26 @@ record Endpoint(String host, int port, boolean tls) {
         return (local ? "127.0.0.1" : host.toLowerCase(Locale.ROOT)) + ":" + port;
     }
 
-    Endpoint withTls() {
-        return new Endpoint(host, port, true);
+    Endpoint withTls(boolean speaksTls) {
+        return new Endpoint(host, port, speaksTls);
     }
 
-    Socket connect() throws IOException {
-        InetAddress resolved = InetAddress.getByName(host);
-        InetAddress target = resolved.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : resolved;
-        Socket socket = new Socket();
-        try {
-            socket.connect(new InetSocketAddress(target, port), TIMEOUT_MILLIS);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
-            return tls ? Tls.over(socket, host, port) : socket;
-        } catch (IOException e) {
-            socket.close();
-            throw e;
-        }
+    /** Looks the host up. */
+    InetSocketAddress socketAddress() {
+        return isWildcard(host)
+                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), port)
+                : new InetSocketAddress(host, port);
+    }
+
+    Socket connect(Connector connector) throws IOException {
+        Socket socket = connector.connect(socketAddress(), tls, TIMEOUT_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
+        return socket;
     }
 
     /** Sends a four-letter word and returns the response. */
-    String send(String word) throws IOException {
-        try (Socket socket = connect()) {
+    String send(Connector connector, String word) throws IOException {
+        try (Socket socket = connect(connector)) {
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             InputStream in = socket.getInputStream();
             int first = tls ? in.read() : readFirstByte(socket);
@@ -102,18 +98,5 @@ record Endpoint(String host, int port, boolean tls) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
         }
         return socket.getInputStream().read();
-    }
-
-    /** Uses ZooKeeper's client, so that the {@code zookeeper.ssl.*} properties mean what they mean for zkCli. */
-    private static final class Tls {
-        static Socket over(Socket socket, String host, int port) throws IOException {
-            try (ClientX509Util util = new ClientX509Util()) {
-                return util.createSSLContext(new ZKClientConfig())
-                        .getSocketFactory()
-                        .createSocket(socket, host, port, true);
-            } catch (X509Exception e) {
-                throw new SSLException(e.getMessage(), e);
-            }
-        }
     }
 }

@@ -1,20 +1,18 @@
 package org.lockstep.cli.status;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.Socket;
 import java.net.URI;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.server.admin.ProcessToken;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.http.Json;
+import org.lockstep.wire.Dialer;
 import org.lockstep.wire.IoErrors;
 
 /**
@@ -25,15 +23,8 @@ import org.lockstep.wire.IoErrors;
 public final class Ports {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int BODY_BYTES_MAX = 64 << 10;
-    /** A four-letter word to a client port, and a complete but invalid request to HTTP. Both respond at once. */
-    private static final String GREETING = "srvr\r\n\r\n";
 
-    /** {@code UNKNOWN} includes ports that are down, and those that accept only TLS. */
-    public enum Kind {
-        CLIENT,
-        ADMIN,
-        UNKNOWN
-    }
+    private final Connector connector;
 
     /** The server's other port cannot be found. The message names the cause and the remedy. */
     public static final class WrongPortException extends IOException {
@@ -45,35 +36,38 @@ public final class Ports {
     /** What a server says about its other port. */
     private record OtherPort(Endpoint endpoint, String token) {}
 
-    private Ports() {}
+    public Ports(Connector connector) {
+        this.connector = connector;
+    }
 
     /** Whether anything accepts connections at {@code HOST:PORT}. */
     public static boolean isOpen(String address) {
         try {
-            parse(address).connect().close();
+            Dialer.PLAIN.connect(parse(address).socketAddress(), TIMEOUT_MILLIS).close();
             return true;
         } catch (IOException e) {
             return false;
         }
     }
 
-    /** What responds at {@code HOST:PORT}. */
-    public static Kind kindOf(String address) {
-        try (Socket socket = parse(address).connect()) {
-            socket.getOutputStream().write(GREETING.getBytes(US_ASCII));
-            return switch (new String(socket.getInputStream().readNBytes("HTTP".length()), US_ASCII)) {
-                case "HTTP" -> Kind.ADMIN;
-                case "Zook", "This" -> Kind.CLIENT; // "Zookeeper version", or "This ZooKeeper instance is not ..."
-                default -> Kind.UNKNOWN;
-            };
+    /** {@code HOST:PORT} for a port of this machine, whose configured host may be a wildcard. */
+    public static String reachable(String host, int port) {
+        String bare = host.replaceAll("[\\[\\]]", "");
+        return new Endpoint(Endpoint.isWildcard(bare) ? "localhost" : bare, port, false).address();
+    }
+
+    /** Whether an admin server responds at {@code HOST:PORT}. */
+    public boolean isAdminPort(String address) {
+        try {
+            return connector.identify(parse(address).socketAddress()).kind() == Connector.Kind.ADMIN;
         } catch (IOException e) {
-            return Kind.UNKNOWN;
+            return false;
         }
     }
 
     /** The admin server that belongs to a client port, as {@code http[s]://HOST:PORT}. */
-    public static String adminUrlOf(String clientAddress) throws IOException {
-        Endpoint client = parse(clientAddress);
+    public String adminUrlOf(String clientAddress, boolean tls) throws IOException {
+        Endpoint client = parse(clientAddress).withTls(tls);
         String problem = clientAddress + " is a client port, and ";
         OtherPort fromClient = namedAdminPort(client)
                 .orElseThrow(() -> new WrongPortException(problem
@@ -84,11 +78,8 @@ public final class Ports {
         try {
             fromAdmin = namedClientPort(admin);
         } catch (IOException e) {
-            String remedy = e instanceof SSLException
-                    ? "set CLIENT_JVMFLAGS=-Djavax.net.ssl.trustStore=FILE, and use a HOST that the certificate names"
-                    : "check that the server is serving, and that admin.serverAddress and the firewall let you reach it";
-            throw new WrongPortException(problem + "its admin server at " + admin.address() + " cannot be used ("
-                    + IoErrors.reason(e) + "); " + remedy);
+            throw new WrongPortException(
+                    problem + "its admin server at " + admin.address() + " cannot be used: " + explain(admin, e));
         }
         if (!fromAdmin.token().equals(fromClient.token())) {
             throw new WrongPortException(problem + "the admin server at " + admin.address()
@@ -97,8 +88,20 @@ public final class Ports {
         return url(admin);
     }
 
+    private String explain(Endpoint admin, IOException e) {
+        try {
+            if (admin.tls() && !Connector.isUnreachable(e)) {
+                connector.requireTls(admin.socketAddress(), true, "give the admin server's address");
+            }
+        } catch (IOException cause) {
+            return IoErrors.reason(cause);
+        }
+        return IoErrors.reason(e)
+                + "; check that the server is serving, and that admin.serverAddress and the firewall let you reach it";
+    }
+
     /** The client port that belongs to an admin port. */
-    static Endpoint clientPortOf(Endpoint admin) throws WrongPortException {
+    Endpoint clientPortOf(Endpoint admin) throws WrongPortException {
         try {
             OtherPort client = namedClientPort(admin);
             if (namedAdminPort(client.endpoint()).map(OtherPort::token).equals(Optional.of(client.token()))) {
@@ -112,31 +115,32 @@ public final class Ports {
 
     /** The message for an admin port that was given in place of a client port. */
     public static String notAClientPort(String address) {
-        return address + " is an admin port; give the client port (clientPort in zoo.cfg, usually 2181)";
+        return address + " is an admin port; give the client port (clientPort or secureClientPort in zoo.cfg)";
     }
 
     /** Empty if the admin server is off, and for ZooKeeper and older releases, which do not know the word. */
-    private static Optional<OtherPort> namedAdminPort(Endpoint client) throws IOException {
-        String response = client.send("admn").strip();
+    private Optional<OtherPort> namedAdminPort(Endpoint client) throws IOException {
+        String response = client.send(connector, "admn").strip();
         if (!response.matches("https? [1-9][0-9]{0,4} [0-9a-f]+")) {
             return Optional.empty();
         }
         String[] words = response.split(" ");
         Endpoint admin = parse(client.host() + ":" + words[1]);
-        return Optional.of(new OtherPort(words[0].equals("https") ? admin.withTls() : admin, words[2]));
+        return Optional.of(new OtherPort(admin.withTls(words[0].equals("https")), words[2]));
     }
 
-    private static OtherPort namedClientPort(Endpoint admin) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection)
-                URI.create(url(admin) + "/commands/configuration").toURL().openConnection();
-        connection.setConnectTimeout(TIMEOUT_MILLIS);
-        connection.setReadTimeout(TIMEOUT_MILLIS);
-        connection.setInstanceFollowRedirects(false);
+    private OtherPort namedClientPort(Endpoint admin) throws IOException {
+        HttpURLConnection connection =
+                connector.request(URI.create(url(admin) + "/commands/configuration"), TIMEOUT_MILLIS, TIMEOUT_MILLIS);
         try (InputStream in = connection.getInputStream()) {
             if (Json.parse(in.readNBytes(BODY_BYTES_MAX)) instanceof Map<?, ?> fields
                     && fields.get("client_port") instanceof Number port) {
                 String token = Objects.toString(connection.getHeaderField(ProcessToken.HEADER), "");
-                return new OtherPort(parse(admin.host() + ":" + port.intValue()), token);
+                boolean tls = port.intValue() < 0;
+                Object usable = tls ? fields.get("secure_client_port") : port;
+                // An older release does not name its port for TLS. It still gives the token.
+                int number = usable instanceof Number named ? named.intValue() : 0;
+                return new OtherPort(new Endpoint(admin.host(), number, tls), token);
             }
             throw new IOException("it does not report its configuration");
         } finally {

@@ -1,9 +1,6 @@
 package org.lockstep.cli.status;
 
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Properties;
@@ -11,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.IoErrors;
 import org.lockstep.wire.MalformedRecordException;
@@ -22,7 +20,11 @@ public final class Probe {
     /** A backstop for what socket timeouts do not cover, such as name lookups. */
     private static final int DEADLINE_SECONDS = 15;
 
-    private Probe() {}
+    private final Connector connector;
+
+    Probe(Connector connector) {
+        this.connector = connector;
+    }
 
     /** Runs {@code task} on a new thread, so that the timeouts of unreachable servers overlap. */
     public static <T> CompletableFuture<T> inBackground(Supplier<T> task) {
@@ -33,54 +35,53 @@ public final class Probe {
         });
     }
 
-    /** Sends {@code srvr} to all in parallel. */
-    static List<ServerStatus> statuses(List<Endpoint> endpoints) {
-        return endpoints.stream().map(Probe::status).toList().stream()
+    /** Sends {@code srvr} to all in parallel. With {@code kindUnknown}, it first finds out what each port speaks. */
+    List<ServerStatus> statuses(List<Endpoint> endpoints, boolean kindUnknown) {
+        return endpoints.stream().map(endpoint -> status(endpoint, kindUnknown)).toList().stream()
                 .map(CompletableFuture::join)
                 .toList();
     }
 
-    static CompletableFuture<ServerStatus> status(Endpoint endpoint) {
-        return inBackground(() -> srvr(endpoint))
+    CompletableFuture<ServerStatus> status(Endpoint endpoint, boolean kindUnknown) {
+        return inBackground(() -> srvr(endpoint, kindUnknown))
                 .completeOnTimeout(new ServerStatus(endpoint, ""), DEADLINE_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** A port that closes a plain connection without a response is tried again with TLS. */
-    private static ServerStatus srvr(Endpoint endpoint) {
-        String reason = "it closed the connection";
+    private ServerStatus srvr(Endpoint endpoint, boolean kindUnknown) {
         try {
-            String response = endpoint.send("srvr");
-            if (response.startsWith("HTTP/")) {
-                return srvrByAdminPort(endpoint);
-            }
+            String response = kindUnknown ? "" : srvrIfAsExpected(endpoint);
             if (!response.isBlank()) {
                 return new ServerStatus(endpoint, response);
             }
-        } catch (ConnectException | NoRouteToHostException | SocketTimeoutException e) {
-            return new ServerStatus(endpoint, "");
+            Connector.Port port = connector.identify(endpoint.socketAddress());
+            Endpoint client = endpoint.withTls(port.tls());
+            if (port.kind() == Connector.Kind.ADMIN) {
+                client = new Ports(connector).clientPortOf(client);
+            }
+            return new ServerStatus(client, client.send(connector, "srvr"));
         } catch (UnknownHostException e) {
             return new ServerStatus(endpoint, "").unchecked("the host " + endpoint.host() + " is unknown");
+        } catch (Ports.WrongPortException e) {
+            return new ServerStatus(endpoint, "").unchecked(IoErrors.reason(e));
         } catch (IOException e) {
-            reason = IoErrors.reason(e);
+            ServerStatus silent = new ServerStatus(endpoint, "");
+            return Connector.isUnreachable(e)
+                    ? silent
+                    : silent.unchecked("the connection to " + endpoint.address() + " failed: " + IoErrors.reason(e));
         }
-        if (!endpoint.tls()) {
-            return srvr(endpoint.withTls());
-        }
-        if (Ports.kindOf(endpoint.address()) == Ports.Kind.ADMIN) {
-            return srvrByAdminPort(new Endpoint(endpoint.host(), endpoint.port(), false));
-        }
-        return new ServerStatus(endpoint, "")
-                .unchecked("the TLS connection to " + endpoint.address() + " failed (" + reason
-                        + "); check that it is a client port, and set the zookeeper.ssl.* properties in"
-                        + " CLIENT_JVMFLAGS (see docs/security.md)");
     }
 
-    private static ServerStatus srvrByAdminPort(Endpoint admin) {
+    /** Empty if the port is open, but is not the kind of client port that {@code endpoint} says. */
+    private String srvrIfAsExpected(Endpoint endpoint) throws IOException {
         try {
-            Endpoint client = Ports.clientPortOf(admin);
-            return new ServerStatus(client, client.send("srvr"));
+            String response = endpoint.send(connector, "srvr");
+            boolean isText = !response.isEmpty() && !Character.isISOControl(response.charAt(0));
+            return isText && !response.startsWith("HTTP/") ? response : "";
         } catch (IOException e) {
-            return new ServerStatus(admin, "").unchecked(IoErrors.reason(e));
+            if (Connector.isUnreachable(e)) {
+                throw e;
+            }
+            return "";
         }
     }
 
@@ -88,15 +89,15 @@ public final class Probe {
      * The server lines that are in force. {@code conf} comes first, because it needs no session and also shows
      * {@code minView}, but the default whitelist does not allow it.
      */
-    static Properties membership(Endpoint endpoint) throws IOException {
-        Properties conf = parse(endpoint.send("conf"));
+    Properties membership(Endpoint endpoint) throws IOException {
+        Properties conf = parse(endpoint.send(connector, "conf"));
         return conf.stringPropertyNames().stream().anyMatch(key -> key.startsWith("server."))
                 ? conf
                 : parse(readConfigNode(endpoint));
     }
 
-    private static String readConfigNode(Endpoint endpoint) throws IOException {
-        try (ClientLink link = new ClientLink(endpoint.connect(), true)) {
+    private String readConfigNode(Endpoint endpoint) throws IOException {
+        try (ClientLink link = new ClientLink(endpoint.connect(connector), true)) {
             ClientLink.Answer answer = link.getConfig();
             if (answer.error() != ErrorCode.OK) {
                 throw new IOException("error code " + answer.error());

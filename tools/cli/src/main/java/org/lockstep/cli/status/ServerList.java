@@ -39,10 +39,10 @@ record ServerList(List<Server> servers, int minView) {
     }
 
     /** The client port that a zoo.cfg opens on its own machine; null if only its server line has one. */
-    static @Nullable Endpoint ownPort(Properties settings) throws ConfigException {
+    static @Nullable Endpoint ownPort(Properties settings, boolean preferTls) throws ConfigException {
         String plain = settings.getProperty("clientPort", "");
         String secure = settings.getProperty("secureClientPort", "");
-        boolean tls = !secure.isEmpty() && (plain.isEmpty() || plain.equals("0"));
+        boolean tls = !secure.isEmpty() && (preferTls && !secure.equals("0") || plain.isEmpty() || plain.equals("0"));
         String host = settings.getProperty(tls ? "secureClientPortAddress" : "clientPortAddress", "");
         return plain.isEmpty() && !tls
                 ? null

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.ServerIds;
@@ -100,10 +101,13 @@ public final class StatusReport {
     }
 
     /** What these client ports report about servers whose line in the membership, or lack of one, would mislead. */
-    public static List<String> membershipNotes(List<InetSocketAddress> addresses) {
-        return notes(Probe.statuses(addresses.stream()
-                .map(address -> new Endpoint(address.getHostString(), address.getPort(), false))
-                .toList()));
+    public static List<String> membershipNotes(Connector connector, List<InetSocketAddress> addresses) {
+        return notes(new Probe(connector)
+                .statuses(
+                        addresses.stream()
+                                .map(address -> new Endpoint(address.getHostString(), address.getPort(), false))
+                                .toList(),
+                        true));
     }
 
     private static List<String> notes(List<ServerStatus> servers) {

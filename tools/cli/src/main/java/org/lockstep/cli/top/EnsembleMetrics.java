@@ -6,6 +6,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.cli.connect.Connector;
 import org.lockstep.server.http.Json;
 
 /** Fetches {@code /commands/ensemble} from an admin server. */
@@ -16,10 +17,8 @@ public final class EnsembleMetrics {
     private EnsembleMetrics() {}
 
     /** Returns the parsed JSON object. */
-    public static Map<?, ?> fetch(URI url) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection();
-        connection.setConnectTimeout(TIMEOUT_MILLIS);
-        connection.setReadTimeout(TIMEOUT_MILLIS);
+    public static Map<?, ?> fetch(Connector connector, URI url) throws IOException {
+        HttpURLConnection connection = connector.request(url, TIMEOUT_MILLIS, TIMEOUT_MILLIS);
         if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
             throw new IOException(
                     "HTTP status " + connection.getResponseCode() + " " + connection.getResponseMessage());

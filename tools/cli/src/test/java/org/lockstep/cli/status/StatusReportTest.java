@@ -24,7 +24,7 @@ class StatusReportTest {
     private static ServerList list(String config) throws Exception {
         Properties settings = new Properties();
         settings.load(new StringReader(config));
-        return ServerList.of(settings, ServerList.ownPort(settings));
+        return ServerList.of(settings, ServerList.ownPort(settings, false));
     }
 
     private static StatusReport report(String config, String... responses) throws Exception {

@@ -7,6 +7,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.lockstep.wire.Dialer;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
@@ -46,8 +47,8 @@ public final class ClientLink implements Closeable {
      * @param readOnly whether a server will do that takes no writes
      * @throws IOException when nobody serves there, or not in time
      */
-    public ClientLink(InetSocketAddress server, boolean readOnly) throws IOException {
-        this(connect(server), readOnly);
+    public ClientLink(Dialer dialer, InetSocketAddress server, boolean readOnly) throws IOException {
+        this(dialer.connect(server, CONNECT_MILLIS), readOnly);
     }
 
     /** Opens the session on a connected socket, which may use TLS, and takes ownership of it. */
@@ -62,17 +63,6 @@ public final class ClientLink implements Closeable {
             flush();
             in.readBytes(in.readInt());
             socket.setSoTimeout(SILENCE_MILLIS);
-        } catch (IOException | RuntimeException e) {
-            socket.close();
-            throw e;
-        }
-    }
-
-    private static Socket connect(InetSocketAddress server) throws IOException {
-        Socket socket = new Socket();
-        try {
-            socket.connect(server, CONNECT_MILLIS);
-            return socket;
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;
