@@ -2,7 +2,7 @@ package org.lockstep.state.cache;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.lockstep.state.Node;
 import org.lockstep.state.Turn;
 import org.lockstep.wire.Paths;
@@ -36,32 +36,32 @@ public final class Subtree {
 
     private final Overlay overlay;
     private final long batchBytesMax;
-    private final BiConsumer<String, Node> visitor;
+    private final BiPredicate<String, Node> visitor;
     /** From the top down. */
     private final List<Level> levels = new ArrayList<>();
     /** Of the last level. */
     private String path;
     private long bytes;
+    private boolean isStopped;
 
     /**
      * @param top not the root
-     * @param visitor is given {@code top} at once if it exists, and later each node below it
+     * @param visitor is given {@code top} at once if it exists, and later each node below it. If it returns false, the walk stops
+     *     when the listing that it is in ends or yields
      */
-    public Subtree(Overlay overlay, String top, long batchBytesMax, BiConsumer<String, Node> visitor) {
+    public Subtree(Overlay overlay, String top, long batchBytesMax, BiPredicate<String, Node> visitor) {
         this.overlay = overlay;
         this.batchBytesMax = batchBytesMax;
         this.visitor = visitor;
         path = top;
         levels.add(new Level(overlay, top));
         Node node = overlay.peek(top);
-        if (node != null) {
-            visitor.accept(top, node);
-        }
+        isStopped = node != null && !visitor.test(top, node);
     }
 
-    /** True when all nodes have been visited. */
+    /** True when all nodes have been visited, or the visitor has stopped the walk. */
     public boolean goOn(Turn turn) {
-        while (!levels.isEmpty()) {
+        while (!isOver()) {
             Level level = lastLevel();
             if (level.children != null && (level.batch.isEmpty() || !level.children.isSetAside() && !isFull(level))) {
                 if (!fillBatch(level, turn)) {
@@ -76,7 +76,11 @@ public final class Subtree {
                 break;
             }
         }
-        return levels.isEmpty();
+        return isOver();
+    }
+
+    private boolean isOver() {
+        return isStopped || levels.isEmpty();
     }
 
     /** False if the turn has ended first. */
@@ -103,8 +107,8 @@ public final class Subtree {
         if (node == null) {
             throw overlay.missing(child);
         }
-        visitor.accept(child, node);
-        if (node.childCount > 0) {
+        isStopped |= !visitor.test(child, node);
+        if (node.childCount > 0 && !isStopped) {
             level.batch.add(name);
             chargeBatch(level, ChildNames.costBytes(name));
         }

@@ -19,7 +19,10 @@ public final class SubtreeCount extends Survey {
     /** @param path not the root */
     public SubtreeCount(Overlay overlay, String path) {
         super(path);
-        walk = new Subtree(overlay, path, Subtree.SMALL_BATCH_BYTES, (visited, node) -> count += node.childCount);
+        walk = new Subtree(overlay, path, Subtree.SMALL_BATCH_BYTES, (visited, node) -> {
+            count += node.childCount;
+            return true;
+        });
     }
 
     @Override

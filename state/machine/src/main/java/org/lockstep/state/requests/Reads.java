@@ -31,6 +31,7 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
+import org.lockstep.wire.RecordTooLargeException;
 import org.lockstep.wire.RequestType;
 
 /** The reads of single nodes and their watches, checked in ZooKeeper's order. Not thread-safe. */
@@ -408,7 +409,8 @@ public final class Reads {
         } else {
             int count = countBelow(entry);
             if (count == SubtreeCount.TOO_LARGE) {
-                return ErrorCode.MARSHALLING_ERROR;
+                throw new RecordTooLargeException("counting the subtree would have to remember too many names, as when very many "
+                        + "znodes get children meanwhile; try again, or count smaller subtrees");
             }
             out.writeInt(count);
         }

@@ -93,11 +93,10 @@ public final class Quotas {
      * BADARGUMENTS when there are too many nodes for it. After {@link Turn#UNFINISHED} it is to be called again.
      */
     public int measure(String path, Turn turn) {
-        // Whole levels are listed at once, so that the limit also bounds the heap, whatever shape the tree has.
-        if (measuring == null && !beginMeasuring(path, Long.MAX_VALUE)) {
+        if (measuring == null && !beginMeasuring(path)) {
             return ErrorCode.OK;
         }
-        if (!measuring.goOn(steps -> turn.isOver(steps) || isTooLarge()) && !isTooLarge()) {
+        if (!measuring.goOn(turn)) {
             return Turn.UNFINISHED;
         }
         measuring = null;
@@ -117,17 +116,19 @@ public final class Quotas {
     }
 
     /** False when there is nothing to walk over. */
-    private boolean beginMeasuring(String path, long batchBytesMax) {
+    private boolean beginMeasuring(String path) {
         String quotaPath = path.endsWith(NodeStore.STATS_NAME) ? NodeStore.quotaPathOf(path, NodeStore.STATS_NAME) : null;
         measured = quotaPath == null ? null : new QuotaRecord(0, 0);
         Node top = quotaPath == null ? null : store.overlay.peek(quotaPath);
         if (top != null) {
             parentBytes = 0;
-            measuring = new Subtree(store.overlay, quotaPath, batchBytesMax, (found, node) -> {
+            // Whole levels are listed at once, so that the limit also bounds the heap, whatever shape the tree has.
+            measuring = new Subtree(store.overlay, quotaPath, Long.MAX_VALUE, (found, node) -> {
                 measured.add(1, node.dataLength());
                 if (node.childCount > 0 || found.equals(quotaPath)) {
                     parentBytes += PARENT_COST_BYTES + found.length();
                 }
+                return !isTooLarge();
             });
         }
         return top != null;
@@ -136,6 +137,7 @@ public final class Quotas {
     /** {@code entry} is new: when it is a statistics node, fills it with what was {@linkplain #measure measured}. */
     public void created(Entry entry) {
         if (measured != null) {
+            wasTooLarge = false; // a live migration cannot refuse, and keeps what was counted
             if (entry.path.startsWith(NodeStore.quotaPathOf(entry.path, NodeStore.STATS_NAME) + "/")) {
                 measured.add(1, entry.node().dataLength());
             }

@@ -1,6 +1,7 @@
 package org.lockstep.state.migration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -122,6 +123,21 @@ class MigrationTest {
         assertTrue(rig.machine.lastZxid() >>> 32 > before >>> 32, "the next view has zxids of its own");
         assertEquals(ErrorCode.OK, rig.closeSession(CLIENT));
         assertEquals(ErrorCode.NO_NODE, rig.exists("/a/mine"));
+    }
+
+    /** The statistics lack the leaves, but a server of 0.7.0 that applies the same log must come to the same znode. */
+    @Test
+    void aQuotaOnATooLargeSubtreeIsCountedAsInEarlierReleases() {
+        copy();
+        long zxid = ZXID;
+        for (int i = 0; i < 36; i++) {
+            String parent = "/a/" + "n".repeat(1_000_000) + i;
+            send(requests.apply(EPOCH, List.of(create(++zxid, parent, -1), create(++zxid, parent + "/leaf", -1))));
+        }
+        String stats = "/zookeeper/quota/a/zookeeper_stats";
+        send(requests.apply(EPOCH, List.of(create(++zxid, "/zookeeper/quota/a", -1), create(++zxid, stats, -1))));
+        assertFalse(rig.reply.quotaTooLarge);
+        assertEquals("count=38,bytes=114", rig.data(stats));
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.lockstep.state.requests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -14,6 +15,7 @@ import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RecordTooLargeException;
 
 /** {@code getAllChildrenNumber} of trees that are large, or change while they are counted. */
 class SubtreeCountTest {
@@ -40,9 +42,7 @@ class SubtreeCountTest {
         assertFalse(preparation.goOn(steps -> true));
         createParents(34);
         assertTrue(preparation.goOn(Turn.ENDLESS));
-        assertEquals(
-                ErrorCode.MARSHALLING_ERROR,
-                rig.read(OpCode.GET_ALL_CHILDREN_NUMBER, "/t", null).err());
+        assertThrows(RecordTooLargeException.class, () -> rig.countBelow("/t"));
         assertEquals(68, rig.countBelow("/t"));
     }
 
