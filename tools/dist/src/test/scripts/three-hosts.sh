@@ -1,6 +1,14 @@
 #!/usr/bin/env bash
 # On a scratch machine: makes the hosts zk1 to zk3, each with its own network namespace and a home directory that holds the
-# tarball. Then runs /tmp/given/steps, which types commands there with the functions below.
+# tarball. Then runs /tmp/given/steps, which types commands there with the functions below. The clients of common.sh run
+# outside the hosts, as an application does.
+
+if [[ -f /tmp/given/common.sh ]]; then
+    # The functions await and fail below replace its own.
+    # shellcheck source=common.sh
+    . /tmp/given/common.sh
+    CLIENT_CLASSPATH='/tmp/given/test-classes:/home/zk1/lockstep/lib/*:/home/zk1/lockstep/lib/cli/*'
+fi
 
 export LC_ALL=C.UTF-8
 readonly PATIENCE=120
@@ -8,6 +16,7 @@ readonly PATIENCE=120
 readonly TIMEOUTS='-Dzookeeper.lagTimeout=off -Dzookeeper.failureTimeout=6000 -Dzookeeper.slowTimeout=30000 -Dzookeeper.heartbeatMillis=125'
 
 ip link add switch up type bridge
+ip address add 198.18.0.100/24 dev switch
 for id in 1 2 3; do
     host=zk$id
     echo "198.18.0.$id $host" >>/etc/hosts
@@ -20,6 +29,15 @@ for id in 1 2 3; do
     echo cd >"/home/$host/.session"
     chown -R nobody "/home/$host"
 done
+
+# The hosts run no SSH server, but share a file system.
+rm -f /usr/bin/scp
+cat >/usr/bin/scp <<'EOF'
+#!/bin/bash
+target=${!#}
+exec cp "${@:1:$#-1}" "/home/${target%%:*}/${target#*:}"
+EOF
+chmod 755 /usr/bin/scp
 
 # on HOST COMMAND: runs it without privileges, on a terminal. The directory and the exported variables last until the next one.
 on() {

@@ -23,6 +23,7 @@ import org.apache.zookeeper.ZooKeeper;
 final class Clients {
     private static final int COUNT = 6;
     private static final int SESSION_MILLIS = Integer.getInteger("sessionMillis", 40_000);
+    private static final String PARENT = System.getProperty("parent", "");
     private static final int PAUSE_MILLIS = 200;
 
     private final AtomicInteger disconnections = new AtomicInteger();
@@ -102,7 +103,7 @@ final class Clients {
             try {
                 if (path == null) {
                     path = zooKeeper.create(
-                            "/client", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL);
+                            PARENT + "/client", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL);
                 }
                 int next = zooKeeper.setData(path, new byte[100], -1).getVersion();
                 if (next <= version) {
