@@ -3,12 +3,10 @@
 # tarball. Then runs /tmp/given/steps, which types commands there with the functions below. The clients of common.sh run
 # outside the hosts, as an application does.
 
-if [[ -f /tmp/given/common.sh ]]; then
-    # The functions await and fail below replace its own.
-    # shellcheck source=common.sh
-    . /tmp/given/common.sh
-    CLIENT_CLASSPATH='/tmp/given/test-classes:/home/zk1/lockstep/lib/*:/home/zk1/lockstep/lib/cli/*'
-fi
+# The functions await and fail below replace those of common.sh.
+# shellcheck source=common.sh
+. /tmp/given/common.sh
+CLIENT_CLASSPATH='/tmp/given/test-classes:/home/zk1/lockstep/lib/*:/home/zk1/lockstep/lib/cli/*'
 
 export LC_ALL=C.UTF-8
 readonly PATIENCE=120
