@@ -59,7 +59,7 @@
     <jackson.version>2.23.0</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
     <!-- What ZooKeeper's admin server needs besides; both servers' answers are compared. -->
     <jetty.version>9.4.58.v20250814</jetty.version>
     <snappy.version>1.1.10.12</snappy.version>

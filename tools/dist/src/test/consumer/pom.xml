@@ -11,7 +11,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <zookeeper.version>3.9.6</zookeeper.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
     <slf4j.version>2.0.20</slf4j.version>
     <netty.expected>4.1.</netty.expected>
     <tests>ZooKeeperClientTest</tests>

@@ -62,16 +62,14 @@ class AdminContentTest {
             "lockstep conf: (fsyncPolicy|reads|transport|minView|bootstrap\\.expect|heartbeatMillis|restartGrace)=.*",
             "lockstep conf: (\\w+Timeout|4lw\\..*|admin\\..*|nio\\..*|clientPortAddress)=.*",
             "\\w+ (conf|/configuration): data(Dir|LogDir|_dir|_log_dir)=\"?DIRECTORY/data/(version-2|lockstep-3)\"?",
-            "\\w+ (srvr|stat|envi|mntr|/\\w+): (Zookeeper |zookeeper\\.|zk_)?version\\W+3\\.9\\.6-.*",
+            "\\w+ (srvr|stat|envi|mntr|/\\w+): (Zookeeper |zookeeper\\.|zk_)?version\\W+3\\.9\\.7-.*",
             // ZooKeeper counts the answer to a four-letter word as several packets
             "\\w+ (srvr|stat|/server_stats|/stats): (Sent: |server_stats\\.packets_sent=)\\d+",
             // ZooKeeper counts the data of /zookeeper/config
             "\\w+ (mntr|/monitor): (zk_)?approximate_data_size\\W\\d+",
-            // ZooKeeper goes on listing a session that has no ephemerals or watches left
-            "zookeeper (dump|wchc|/dump|/watches): (\\w+\\.)?SESSION9(:|=\\[])?",
+            // ZooKeeper goes on listing a session that has no ephemerals left
+            "zookeeper (dump|/dump): (\\w+\\.)?SESSION9(:|=\\[])?",
             "zookeeper dump: Sessions with Ephemerals \\(7\\):|lockstep dump: Sessions with Ephemerals \\(6\\):",
-            "zookeeper wchs: 2 connections watching 5 paths|lockstep wchs: 1 connections watching 5 paths",
-            "zookeeper /watch_summary: num_connections=2|lockstep /watch_summary: num_connections=1",
             // ZooKeeper's srst also resets the proposal sizes
             "zookeeper /server_stats: proposal_stats\\.\\w+=-1|lockstep /server_stats: proposal_stats\\.\\w+=#",
             // the placeholders of a connection without a session

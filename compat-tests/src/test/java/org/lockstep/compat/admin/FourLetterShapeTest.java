@@ -60,7 +60,7 @@ class FourLetterShapeTest extends BothServersFixture {
 
     private static String shape(String text) {
         return text
-                .replaceAll("(?m)^Zookeeper version: 3\\.9\\.6-[^ ,]+, built on [-\\d]+ [:\\d]+ UTC$", "Zookeeper version: V")
+                .replaceAll("(?m)^Zookeeper version: 3\\.9\\.7-[^ ,]+, built on [-\\d]+ [:\\d]+ UTC$", "Zookeeper version: V")
                 .replaceAll("(?m)^\\d+ expire at .*:$", "N expire at T:")
                 .replaceAll("Sets \\(\\d+\\)/", "Sets (B)/")
                 .replaceAll("(?m)^(fsyncPolicy|4lw\\.commands\\.whitelist|clientPortAddress|admin\\.enableServer)=.*\\R", "")

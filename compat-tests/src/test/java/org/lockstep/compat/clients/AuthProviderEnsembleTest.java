@@ -42,7 +42,7 @@ class AuthProviderEnsembleTest {
             return;
         }
         try {
-            Path jars = ProviderJars.directory(Files.createTempDirectory(Path.of("target").toAbsolutePath(), "lib-ext"), "3.9.6");
+            Path jars = ProviderJars.directory(Files.createTempDirectory(Path.of("target").toAbsolutePath(), "lib-ext"), "3.9.7");
             options.set("authProviderPath", jars.toString()).set("authProvider.1", TeamProvider.class.getName());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -51,7 +51,7 @@ class AuthProviderTest {
 
     @BeforeAll
     static void start() throws Exception {
-        server = new LockstepProcess(options("server", ProviderJars.directory(directory.resolve("lib-ext"), "3.9.6"))).start();
+        server = new LockstepProcess(options("server", ProviderJars.directory(directory.resolve("lib-ext"), "3.9.7"))).start();
     }
 
     private static ServerOptions options(String name, Path jars) throws IOException {

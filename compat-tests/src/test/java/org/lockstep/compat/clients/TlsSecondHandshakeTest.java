@@ -100,7 +100,7 @@ class TlsSecondHandshakeTest {
     @Test
     void theProviderIsAskedAboutTheCertificateWhoseHostWasChecked() throws Exception {
         String jars = Stream.of(System.getProperty("java.class.path").split(":")).filter(jar -> jar.contains("/netty-"))
-                .reduce(ProviderJars.directory(directory.resolve("lib-ext"), "3.9.6").toString(), (all, jar) -> all + ":" + jar);
+                .reduce(ProviderJars.directory(directory.resolve("lib-ext"), "3.9.7").toString(), (all, jar) -> all + ":" + jar);
         try (TlsServer server = new TlsServer(directory, "pem", options -> options.set("authProviderPath", jars)
                 .set("authProvider.unit", UnitProvider.class.getName()).set("ssl.authProvider", "unit")
                 .jvmFlag("-Djdk.tls.rejectClientInitiatedRenegotiation=false")

@@ -162,7 +162,7 @@ class ZkCliTest {
             cli.expect("getEphemerals /", "[" + root + "/e]");
             cli.expect("getEphemerals /none", "[]");
             cli.expect("sync /e", "Sync is OK");
-            assertTrue(cli.run("version").get(0).startsWith("ZooKeeper CLI version: 3.9.6"));
+            assertTrue(cli.run("version").get(0).startsWith("ZooKeeper CLI version: 3.9.7"));
             List<String> history = cli.run("history");
             assertTrue(history.stream().anyMatch(line -> line.endsWith(" - sync /e")), history.toString());
             cli.expectLine("no-such-command", "Command not found: Command not found no-such-command");

@@ -13,13 +13,13 @@ import org.lockstep.compat.servers.ServerOptions;
 /** Servers of Apache ZooKeeper of other versions than the client's; Maven puts their jars into {@code target/zookeeper}. */
 final class ApacheVersions {
     private static final Path JARS = Path.of("target", "zookeeper");
-    private static final List<String> ALL = List.of("3.4.14", "3.5.10", "3.6.4", "3.7.2", "3.8.4", "3.9.6");
+    private static final List<String> ALL = List.of("3.4.14", "3.5.10", "3.6.4", "3.7.2", "3.8.4", "3.9.7");
 
     private ApacheVersions() {}
 
     /** Those to be tried: the oldest and the newest; with {@code -Dmigration.versions=all} every one, or those that it lists. */
     static List<String> tried() {
-        String asked = System.getProperty("migration.versions", "3.4.14,3.9.6");
+        String asked = System.getProperty("migration.versions", "3.4.14,3.9.7");
         return asked.equals("all") ? ALL : List.of(asked.split(","));
     }
 

@@ -26,7 +26,7 @@ import org.lockstep.wire.door.FreePorts;
 /** Three stock servers of ZooKeeper, and three of Lockstep that are to follow them and to have their client ports in the end. */
 final class TwoEnsembles implements AutoCloseable {
     static final int SERVERS = 3;
-    static final String VERSION = System.getProperty("live.version", "3.9.6");
+    static final String VERSION = System.getProperty("live.version", "3.9.7");
     static final String SUPER_DIGEST = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
     private static final String DATA = System.getProperty("live.data");
     private static final int CREATES_AT_ONCE = 500;

@@ -63,7 +63,7 @@ class FourLetterWordsTest {
         server.stats.answered(5, true);
         assertEquals("Zookeeper version: " + Version.full() + "\n" + summary("1/2.6667/5").formatted(0), ask("srvr"));
         assertTrue(Version.full()
-            .matches("3\\.9\\.6-lockstep-\\d\\S*-([0-9a-f]{8,}(-dirty)?|unknown), built on \\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d UTC"),
+            .matches("3\\.9\\.7-lockstep-\\d\\S*-([0-9a-f]{8,}(-dirty)?|unknown), built on \\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d UTC"),
             Version.full());
         assertEquals("2026-11-22 09:52 UTC", Version.builtOn("2026-11-22T10:52:47+01:00"));
         assertEquals("1970-01-02 00:00 UTC", Version.builtOn("86400"));
