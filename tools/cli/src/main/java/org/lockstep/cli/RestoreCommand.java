@@ -18,6 +18,7 @@ import org.lockstep.cli.connect.ZooKeeperClientTls;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.server.tls.ToolTls;
+import org.lockstep.wire.Paths;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.io.Progress;
@@ -172,7 +173,7 @@ final class RestoreCommand extends Tool {
         if (connectString.isEmpty()) {
             throw usageError("--subtree needs --server HOST:PORT.");
         }
-        if (!path.matches("/|(/[^/]+)+")) {
+        if (!Paths.isValid(path)) {
             throw usageError("Invalid --subtree '" + path + "'; expected a znode path such as /app.");
         }
         Connector connector = connector(Target.defaultFile());
