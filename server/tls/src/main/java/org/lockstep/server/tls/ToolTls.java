@@ -120,8 +120,10 @@ public final class ToolTls {
     }
 
     private ToolStores.Loaded load(boolean https, List<String> hosts) throws Failure {
+        // As a JVM flag, the property is meant for ZooKeeper's client, and has never applied to HTTPS.
+        boolean checksHost = checksNames || (https && !required);
         try {
-            return new ToolStores(settings, server, !required).load(https, checksNames, hosts);
+            return new ToolStores(settings, server, !required).load(https, checksHost, hosts);
         } catch (ConfigException e) {
             throw new Failure(String.valueOf(e.getMessage()));
         }
