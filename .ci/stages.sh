@@ -101,9 +101,9 @@ inputs[rdma]="rdma ensemble/$SOURCES/ensemble/tcp"
 stage ci platform 'the Debian package under systemd' "${PLATFORM[@]}"
 tags[platform]='platform & !install'
 
-stage ci platform-install 'the image under Podman, and the commands of the README and the guide' "${PLATFORM[@]}"
+stage ci platform-install 'the image under Podman, and the commands of the README and the guides' "${PLATFORM[@]}"
 tags[platform-install]=install
-inputs[platform-install]="$SCRIPT_INPUTS tools/dist README.md docs/getting-started.md"
+inputs[platform-install]="$SCRIPT_INPUTS tools/dist server/tls README.md docs/getting-started.md docs/security.md"
 
 stage ci platform-kubernetes 'a rolling update of the Helm chart' "${KUBERNETES[@]}"
 run_platform-kubernetes() { on_kubernetes rolling; }

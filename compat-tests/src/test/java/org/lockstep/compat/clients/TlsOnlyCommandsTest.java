@@ -99,7 +99,7 @@ class TlsOnlyCommandsTest {
                 ensemble.onServerHost("lockstep").environment("ZK_SUPER_PASSWORD_FILE", "" + ensemble.passwordFile);
         Operator local = words -> lockstep.run(words[0], Arrays.copyOfRange(words, 1, words.length));
         runRemoteCommands(local, "");
-        expect(0, "hidden", local, "cli" + server + " get /secret");
+        expect(1, "Insufficient permission", local, "cli" + server + " get /secret");
         expect(0, "Mode: ", local, "server status");
         expect(0, "Configuration read again", local, "server reload");
         Run doctor = local.run("doctor");
@@ -193,7 +193,7 @@ class TlsOnlyCommandsTest {
         succeeded.add("migrate");
     }
 
-    /** Without a server, the shell takes the secureClientPort of zoo.cfg. zkCli.sh ignores the password variable. */
+    /** Without a server, the shell takes the secureClientPort of zoo.cfg. It ignores the password variable. */
     private void runShell(Map<String, String> settings) throws Exception {
         ScriptRunner shell = ensemble.onServerHost("zkCli.sh");
         settings.forEach(shell::environment);

@@ -66,7 +66,7 @@ abstract class ScriptCommand extends Tool {
                 "  -client-configuration FILE        Properties of ZooKeeper's client.",
                 "  --password-file FILE              Authenticate as the super user.",
                 "",
-                "Without -server, a zoo.cfg or a server on localhost:2181, 'lockstep cli' uses the running ensemble of zkEnsemble.sh. Unlike zkCli.sh, it also reads ZK_SUPER_PASSWORD_FILE and ZK_AUTH."
+                "Without -server, a zoo.cfg or a server on localhost:2181, 'lockstep cli' uses the running ensemble of zkEnsemble.sh."
             },
             footer = Tool.TLS_HELP,
             exitCodeList = {"0:Success.", "1:The last command failed.", "127:Unknown command."})

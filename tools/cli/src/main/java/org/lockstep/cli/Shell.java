@@ -27,8 +27,8 @@ import org.lockstep.zkfiles.ZooKeeperDataException;
 
 /**
  * {@code lockstep cli} and {@code zkCli.sh}: ZooKeeper's shell, with the TLS settings and passwords of the other
- * commands. Scripts written for ZooKeeper run {@code zkCli.sh}, so it takes no password from the environment and does
- * not turn to the trial ensemble.
+ * commands. It takes no password from the environment, because existing scripts would silently gain the super user's
+ * rights, and store its hash in {@code auth} ACLs. {@code zkCli.sh} does not turn to the trial ensemble.
  */
 @NullMarked
 public final class Shell extends ZooKeeperMain {
@@ -88,10 +88,7 @@ public final class Shell extends ZooKeeperMain {
         }
         String passwordFile = options.get(PASSWORD_FILE);
         Optional<String> user = new Credentials(passwordFile == null ? null : Path.of(passwordFile))
-                .anyUser(ALIAS == null ? System.getenv() : Map.of(), Shell::warn);
-        if (passwordFile == null && next == arguments.length && Tool.isOnTerminal()) {
-            user.ifPresent(each -> warn("authenticating as " + each.replaceFirst("(?s):.*", "")));
-        }
+                .anyUser(Map.of(), Shell::warn);
         setup = new Setup(new Connector(tls, Shell::warn), usersConfig(options.get(CLIENT_FILE)), user);
         return passed;
     }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the commands of security.md's walk-through, while an application writes below {@code /app}. */
 @Tag("slow")
 @Tag("root")
+@Tag("install")
 class SecurityWalkThroughTest {
     private static final Pattern CLIENT_PROPERTIES = Pattern.compile("```properties\n([^`]+)\n```");
     private static final String BELOW_APP = "-Dparent=/app";
@@ -42,7 +43,7 @@ class SecurityWalkThroughTest {
         hosts.call("stop_clients");
 
         hosts.step("! bin/zkCli.sh -server zk1:2281 get /app/config", ".*Insufficient permission : /app/config.*");
-        hosts.step("bin/lockstep cli --server zk1:2281 get /app/config", "secret");
+        hosts.step("bin/lockstep cli --server zk1:2281 --password-file ~/ca/super.txt get /app/config", "secret");
         hosts.step("for host in zk1 zk2 zk3; do (: </dev/tcp/$host/2181) && exit 1; done; true", ANYTHING);
         hosts.step(
                 "bin/lockstep doctor | grep ' TLS '", ".*\nok +TLS +the first to expire is the certificate CN=zk1 [^\n]*");
