@@ -32,12 +32,11 @@ final class Base64Intrinsic {
 
     /** Affects only what the JVM compiles from now on. */
     static void disable() {
-        if (!isEnabled()) {
-            return;
-        }
         try {
-            addDirectives();
-        } catch (IOException | JMException e) {
+            if (isEnabled()) {
+                addDirectives();
+            }
+        } catch (IOException | JMException | RuntimeException | LinkageError e) { // a runtime may lack jdk.management
             LOG.warn(
                     "Cannot turn off the JVM's Base64 intrinsic, which has a known flaw (CVE-2026-114938): {}. Start Java with -XX:-{}",
                     e.toString(),
