@@ -54,7 +54,7 @@ final class Glance {
         EnsembleConfig config = self.config().ensemble();
         RestartAdvice advice = RestartAdvice.of(self.ensemble(), config.voterIds().size(), config.minView());
         Map<String, Object> data = new LinkedHashMap<>();
-        data.put("restart", advice.withNote(self.pendingList()).toMap());
+        data.put("restart", advice.unlessFilesAreMissing(self).withNote(self.pendingList()).toMap());
         data.put("migration", self.following() == null ? null : self.following().fields());
         data.put("client_port", self.clientPort());
         data.put("secure_client_port", self.config().secureClientPort());

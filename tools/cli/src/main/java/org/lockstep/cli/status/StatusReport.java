@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.cli.connect.Connector;
 import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.server.admin.MissingFiles;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.ServerIds;
 import org.lockstep.server.http.RestartAdvice;
@@ -78,7 +79,7 @@ public final class StatusReport {
     }
 
     boolean oneMayBeRestarted() {
-        if (!complete || uncheckedVoters() > 0 || isSplit(servers)) {
+        if (!complete || uncheckedVoters() > 0 || isSplit(servers) || !missingFiles().isEmpty()) {
             return false;
         }
         RestartAdvice advice = RestartAdvice.forVoter(
@@ -90,6 +91,14 @@ public final class StatusReport {
                 minView);
         return advice.answer() == RestartAdvice.Answer.YES
                 && standbysFor(StandbyReason.STOPPING).isEmpty();
+    }
+
+    /** One line for each server that has deleted files to restore. */
+    private List<String> missingFiles() {
+        return servers.stream()
+                .filter(server -> !server.field(MissingFiles.FIELD).isEmpty())
+                .map(server -> MissingFiles.warning("Server " + Objects.toString(server.id(), server.address())))
+                .toList();
     }
 
     private List<Integer> standbysFor(StandbyReason... reasons) {
@@ -139,6 +148,7 @@ public final class StatusReport {
         if (servers.stream().anyMatch(server -> server.field("Disk").startsWith("nearly full"))) {
             lines.add("A disk is nearly full: writes that add data are refused. Free some space, or delete znodes.");
         }
+        lines.addAll(missingFiles());
         distinct("Feature level").forEach(level -> lines.add("Feature level " + level + ": see docs/upgrading.md."));
         distinct("Settings differ").forEach(text -> lines.add("Settings differ: " + text + "."));
         standbys().forEach((id, reason) -> lines.add("Server " + id + " is on standby: " + describe(reason) + "."));

@@ -60,6 +60,15 @@ class StatusReportTest {
     }
 
     @Test
+    void noRestartIsSafeWhileAServerMissesFiles() throws Exception {
+        StatusReport report = report(THREE, LEADER, FOLLOWER + "Missing files: 2\n", FOLLOWER);
+        assertFalse(report.oneMayBeRestarted());
+        String table = String.join("\n", report.table());
+        assertTrue(table.contains("Server 2 has not restored its deleted files yet"), table);
+        assertTrue(table.contains("do not restart a running server"), table);
+    }
+
+    @Test
     void serversWithoutAVoteAndGuestsAreNamed() throws Exception {
         String view = "View: 7 (members 1,2; rank 1; observers 5; no vote yet 3; guests 5)\n";
         String table = String.join(
