@@ -128,6 +128,15 @@ class TlsOnlyCommandsTest {
         ScriptRunner top = ensemble.elsewhere("zkTop.sh")
                 .environment("CLIENT_JVMFLAGS", "-Djavax.net.ssl.trustStore=" + ensemble.keys.trustFile("jks"));
         assertRun(0, "busiest znodes", top.run("-n", "1", "https://127.0.0.1:" + ensemble.adminPort));
+        String unchecked = "-Dzookeeper.ssl.trustStore.location=" + ensemble.trustStore;
+        ScriptRunner status = ensemble.elsewhere("zkStatus.sh").environment("CLIENT_JVMFLAGS", unchecked);
+        assertRun(0, "3 of 3 voters", status.run("--server", ensemble.address(1).replace("127.0.0.1", "localhost")));
+        top.environment(
+                "CLIENT_JVMFLAGS",
+                "-Djavax.net.ssl.trustStore=" + ensemble.keys.trustFile("jks")
+                        + " -Dzookeeper.ssl.hostnameVerification=false");
+        Run wrongName = top.run("-n", "1", "https://localhost:" + ensemble.adminPort);
+        check(wrongName.code() != 0 && wrongName.toString().contains("not for localhost"), wrongName.toString());
         ScriptRunner members = ensemble.elsewhere("zkMembers.sh")
                 .environment("CLIENT_JVMFLAGS", "-Dzookeeper.ssl.trustStore.location=" + ensemble.trustStore);
         assertRun(0, "server.3=", members.run("--server", ensemble.address(1)));

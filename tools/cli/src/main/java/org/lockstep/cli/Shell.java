@@ -87,8 +87,8 @@ public final class Shell extends ZooKeeperMain {
             otherDefault(zooCfg, tls).ifPresent(server -> passed.addAll(0, List.of(SERVER, server)));
         }
         String passwordFile = options.get(PASSWORD_FILE);
-        Optional<String> user = new Credentials(passwordFile == null ? null : Path.of(passwordFile))
-                .anyUser(Map.of(), Shell::warn);
+        Optional<String> user =
+                new Credentials(passwordFile == null ? null : Path.of(passwordFile)).anyUser(Map.of(), Shell::warn);
         setup = new Setup(new Connector(tls, Shell::warn), usersConfig(options.get(CLIENT_FILE)), user);
         return passed;
     }

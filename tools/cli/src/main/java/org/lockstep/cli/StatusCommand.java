@@ -61,6 +61,10 @@ final class StatusCommand extends Tool {
         try {
             List<String> addresses = target.addresses(server);
             Connector connector = connector(target.configFile(server));
+            if (!connector.tls().isRequired()) {
+                // The queries carry no secret, and existing scripts may use an address that the certificate lacks.
+                connector = new Connector(connector.tls().withoutNameCheck(), this::warn);
+            }
             if (!addresses.isEmpty()) {
                 return Discovery.fromAddresses(connector, addresses, this::warn);
             }

@@ -46,7 +46,8 @@ class SecurityWalkThroughTest {
         hosts.step("bin/lockstep cli --server zk1:2281 --password-file ~/ca/super.txt get /app/config", "secret");
         hosts.step("for host in zk1 zk2 zk3; do (: </dev/tcp/$host/2181) && exit 1; done; true", ANYTHING);
         hosts.step(
-                "bin/lockstep doctor | grep ' TLS '", ".*\nok +TLS +the first to expire is the certificate CN=zk1 [^\n]*");
+                "bin/lockstep doctor | grep ' TLS '",
+                ".*\nok +TLS +the first to expire is the certificate CN=zk1 [^\n]*");
         hosts.run(directory);
     }
 }

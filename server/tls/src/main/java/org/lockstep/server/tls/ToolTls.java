@@ -75,7 +75,7 @@ public final class ToolTls {
         return new ToolTls(settings, !file.isEmpty(), server, checksNames);
     }
 
-    /** For asking this machine's own server for its state, which sends no secret. ZooKeeper's script does the same. */
+    /** For asking a server for its state, which sends no secret. ZooKeeper's script does the same. */
     public ToolTls withoutNameCheck() {
         return new ToolTls(settings, required, server, false);
     }

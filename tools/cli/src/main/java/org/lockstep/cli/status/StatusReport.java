@@ -79,7 +79,10 @@ public final class StatusReport {
     }
 
     boolean oneMayBeRestarted() {
-        if (!complete || uncheckedVoters() > 0 || isSplit(servers) || !missingFiles().isEmpty()) {
+        if (!complete
+                || uncheckedVoters() > 0
+                || isSplit(servers)
+                || !missingFiles().isEmpty()) {
             return false;
         }
         RestartAdvice advice = RestartAdvice.forVoter(
