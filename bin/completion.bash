@@ -46,8 +46,8 @@ _lockstep_words() {
             ;;
         cli:*)
             [[ -n $FIRST ]] || echo --server -server -timeout -waitforconnection -r -client-configuration --password-file addWatch addauth \
-                create delete deleteall get getAcl getAllChildrenNumber getEphemerals listquota ls removewatches set setAcl setquota \
-                stat sync version whoami
+                create delete deleteall get getAcl getAllChildrenNumber getEphemerals listquota ls removewatches set setAcl \
+                setquota stat sync version whoami
             ;;
     esac
 }

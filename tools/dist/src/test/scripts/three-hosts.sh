@@ -2,6 +2,7 @@
 # On a scratch machine: makes the hosts zk1 to zk3, each with its own network namespace and a home directory that holds the
 # tarball. Then runs /tmp/given/steps, which types commands there with the functions below. The clients of common.sh run
 # outside the hosts, as an application does.
+# shellcheck disable=SC2317 # only the steps call the functions
 
 # The functions await and fail below replace those of common.sh.
 # shellcheck source=common.sh
