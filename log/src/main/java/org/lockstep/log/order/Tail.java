@@ -242,11 +242,14 @@ public final class Tail implements AutoCloseable {
 
     /** A lazy policy begins: nothing that was flushed here is needed any more. */
     void beginWritten() throws IOException {
+        directory.heldFiles().release(directory.tailBootFile());
         DurableFiles.write(directory.tailBootFile(), directory.bootId() + "\n");
+        directory.heldFiles().remember(directory.tailBootFile());
     }
 
     /** No lazy policy writes here any more, and what one has written is not needed. */
     void endWritten() throws IOException {
+        directory.heldFiles().release(directory.tailBootFile()); // if it came back, a reboot would discard fsynced writes
         if (Files.deleteIfExists(directory.tailBootFile())) {
             DurableFiles.syncDirectory(directory.logPath());
         }

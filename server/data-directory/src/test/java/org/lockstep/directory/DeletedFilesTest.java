@@ -21,8 +21,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.log.Views;
 import org.lockstep.log.order.LmdbLog;
 
 /** Another program deletes files of a data directory. */
@@ -188,6 +192,42 @@ class DeletedFilesTest {
             assertEquals(0, directory.heldFiles().restorer().takeDeletedCount());
         }
         assertFalse(owner.hasJoined());
+    }
+
+    @Test
+    void writesAfterAChangeToDurableSurviveAReboot() {
+        data = temp.resolve("new");
+        try (DataDirectory directory = open();
+                LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
+            FileCheck check = begin(directory);
+            changePolicy(log, FsyncPolicy.DURABLE);
+            check.run();
+            assertEquals(0, directory.heldFiles().restorer().takeDeletedCount());
+            log.secure(slots(1, 0, 4, 100));
+            log.sync();
+        }
+        try (DataDirectory directory = DataDirectory.open(data, SMALL, "another boot");
+                LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+            assertEquals(at(1, 3), log.last());
+        }
+    }
+
+    @Test
+    void theBootIdIsRestoredAfterAChangeToNoSync() throws IOException {
+        data = temp.resolve("new");
+        try (DataDirectory directory = open();
+                LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+            FileCheck check = begin(directory);
+            changePolicy(log, FsyncPolicy.NO_SYNC);
+            Files.delete(directory.tailBootFile());
+            check.run();
+            assertEquals(directory.bootId() + "\n", Files.readString(directory.tailBootFile()));
+        }
+    }
+
+    private static void changePolicy(LmdbLog log, FsyncPolicy policy) {
+        ViewRecord view = Views.atLevel2(Views.view(1, 1, null), policy);
+        log.install(view, view.members().get(0), Effect.Base.EMPTY, Trim.nothing(0));
     }
 
     @Test
