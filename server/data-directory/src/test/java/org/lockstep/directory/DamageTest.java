@@ -235,6 +235,8 @@ class DamageTest {
                 assertTrue(refusal.getMessage().contains(name), refusal.getMessage());
                 assertArrayEquals(cut, Files.readAllBytes(file(name)));
             }
+            // The log's second link would bring it back.
+            Files.deleteIfExists(file("tail.keep." + Files.getAttribute(file(name), "unix:ino")));
             Files.delete(file(name));
             assertEquals(Kind.DAMAGED, refusal().kind());
             assertFalse(Files.exists(file(name)), "made afresh");
