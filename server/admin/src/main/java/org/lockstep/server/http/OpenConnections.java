@@ -18,9 +18,9 @@ import org.lockstep.wire.door.FileReserve;
  */
 @Sharable
 final class OpenConnections extends ChannelInboundHandlerAdapter {
-    private static final ClientLog LOG = ClientLog.of(OpenConnections.class);
     private static final int MAX_IN_FILE_RESERVE = 16;
 
+    private final ClientLog log = ClientLog.of(OpenConnections.class);
     private final int max;
     private final long unreadBytesMax;
     /** What each has still to read, those first that have asked for nothing for longest. */
@@ -88,7 +88,7 @@ final class OpenConnections extends ChannelInboundHandlerAdapter {
     }
 
     private void close(Channel channel, String reason) {
-        LOG.warn("Closing the HTTP connection of {}: {}", channel.remoteAddress(), reason);
+        log.warn("Closing the HTTP connection of {}: {}", channel.remoteAddress(), reason);
         forget(channel);
         channel.close();
     }
