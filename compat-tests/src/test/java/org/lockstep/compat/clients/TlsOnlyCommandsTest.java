@@ -100,6 +100,7 @@ class TlsOnlyCommandsTest {
         Operator local = words -> lockstep.run(words[0], Arrays.copyOfRange(words, 1, words.length));
         runRemoteCommands(local, "");
         expect(1, "Insufficient permission", local, "cli" + server + " get /secret");
+        expect(0, "hidden", local, "cli" + server + " --password-file " + ensemble.passwordFile + " get /secret");
         expect(0, "Mode: ", local, "server status");
         expect(0, "Configuration read again", local, "server reload");
         Run doctor = local.run("doctor");
