@@ -32,6 +32,7 @@ import org.lockstep.wire.door.FreePorts;
  * JVM of this test may have no UTF-8 locale.
  */
 @Tag("slow")
+@Tag("scripts")
 class SavedFilesScriptTest {
     private static final int PORT = FreePorts.next();
     private static final String SERVERS = "server.1=127.0.0.1:1:2;2181\nserver.2=127.0.0.2:1:2;" + PORT + "\n";

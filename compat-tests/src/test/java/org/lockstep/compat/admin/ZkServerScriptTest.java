@@ -30,6 +30,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** bin/zkServer.sh: commands, messages and exit codes, with the classes that this test was built with. */
 @Tag("slow")
+@Tag("scripts")
 class ZkServerScriptTest {
     @TempDir
     Path directory;
