@@ -137,6 +137,7 @@ public final class Acceptor {
         return AcceptorRules.lowestAllowed(record, context.self, active != null);
     }
 
+    /** Rule 4: wedges the view and fsyncs its log before the first promise. */
     private void seal(int from, Message.Prepare prepare, ActiveView active) {
         awaitsFlush = prepare;
         awaitsFrom = from;

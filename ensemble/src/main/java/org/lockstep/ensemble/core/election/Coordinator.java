@@ -43,7 +43,7 @@ final class Coordinator {
         this.previous = previous;
         this.ballot = ballot;
         this.choice = choice;
-        proposer = new Proposer(previous, ballot);
+        proposer = new Proposer(previous, ballot, context.options.bootstrapExpect());
         deadlines = new Deadlines(context, earlierTimeouts);
         withMajority = new StallTimer(context.running::now);
         sendAll(sparesStandbys());
@@ -186,7 +186,7 @@ final class Coordinator {
             return !isNewCut || context.peers.hears(value().source());
         }
         if (phase() == Phase.GATHER) {
-            return !choice.isQuorum(proposer.votes().size()) || !proposer.hasPromised(context.self.serverId());
+            return !proposer.hasQuorum() || !proposer.hasPromised(context.self.serverId());
         }
         List<MemberId> rest = value().members().stream().filter(member -> !proposer.isMissing(member)).toList();
         List<ViewChoice.Vote> promises = proposer.votes();
@@ -222,7 +222,7 @@ final class Coordinator {
         if (from.equals(context.self)) {
             deadlines.ownPromise();
         }
-        if (choice.isQuorum(proposer.votes().size())) {
+        if (proposer.hasQuorum()) {
             deadlines.majorityPromised(previous != null && previous.memberOn(from.serverId()) == null);
         }
         reconsider(vote);

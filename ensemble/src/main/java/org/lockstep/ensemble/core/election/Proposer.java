@@ -32,6 +32,7 @@ final class Proposer {
 
     private final @Nullable ViewRecord previous;
     private final Ballot ballot;
+    private final int quorum;
     private final Map<Integer, Vote> votes = new TreeMap<>();
     private final Set<Integer> ready = new HashSet<>();
     private final Map<Integer, MemberId> accepted = new TreeMap<>();
@@ -41,9 +42,10 @@ final class Proposer {
     private int attempt;
 
     /** @param previous the last decided view; null before the first */
-    Proposer(@Nullable ViewRecord previous, Ballot ballot) {
+    Proposer(@Nullable ViewRecord previous, Ballot ballot, int bootstrapExpect) {
         this.previous = previous;
         this.ballot = ballot;
+        quorum = quorum(previous, bootstrapExpect);
     }
 
     /** Rule 1: counts a promise only if it is for this ballot, and from a listed disk. Returns whether it counts. */
@@ -60,6 +62,11 @@ final class Proposer {
         return previous == null ? bootstrapExpect : previous.majority();
     }
 
+    /** Rule 5: whether enough voters have promised. */
+    boolean hasQuorum() {
+        return votes.size() >= quorum;
+    }
+
     /** Rule 5: the view that must be proposed again, because it may be decided. Null if the choice is free. */
     static @Nullable ViewRecord highestAccepted(List<Vote> votes) {
         return votes.stream()
@@ -72,6 +79,7 @@ final class Proposer {
 
     /** Checks a choice against rule 5, and returns whether no voter is known to have accepted a view. */
     boolean checkChoice(ViewRecord chosen) {
+        Invariants.check(hasQuorum(), "a view is chosen with only %s of %s promises (rule 5)", votes.size(), quorum);
         ViewRecord required = highestAccepted(votes());
         Invariants.check(
                 required == null || chosen.equals(required),

@@ -119,7 +119,7 @@ public final class ViewChoice {
     }
 
     /** Whether this many promises allow a choice. */
-    boolean isQuorum(int promises) {
+    private boolean isQuorum(int promises) {
         return promises >= Proposer.quorum(previous, context.options.bootstrapExpect());
     }
 
