@@ -37,7 +37,7 @@ class EnsembleCutOffTest {
     private static final int ADMIN_PORT = FreePorts.next();
 
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
-    private static final String NEXT_STEP = "Start the missing voters with their data";
+    private static final String NEXT_STEP = "If the missing voters are running, check the network";
 
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, options -> {

@@ -27,9 +27,10 @@ public enum WaitReason {
     String nextStep() {
         return switch (this) {
             case STARTING -> "";
-            case FIRST_VIEW -> "Start the missing voters.";
+            case FIRST_VIEW -> "If the missing voters are running, check the network to their peer ports. Otherwise start them.";
             case NO_MAJORITY, CUT_OFF ->
-                "Start the missing voters with their data, or repair the network."
+                "If the missing voters are running, check the network to their peer ports."
+                        + " Otherwise start them with their data."
                         + " If a majority of the disks is lost for good, see docs/recovery.md.";
             case NO_VIEW -> "If this lasts, start any missing voter, and check the voters' disks and logs.";
             case OTHER_HISTORY ->

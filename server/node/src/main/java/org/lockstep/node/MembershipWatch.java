@@ -130,7 +130,10 @@ final class MembershipWatch implements AutoCloseable {
                     "This server has waited {} s for a majority of the voters {}. {}",
                     TimeUnit.NANOSECONDS.toSeconds(now - lastHelpedNanos),
                     view.voters().stream().map(Voter::serverId).toList(),
-                    advice != null ? advice : "Start them with their data, or repair the network. " + LAST_RESORT);
+                    advice != null
+                            ? advice
+                            : "If they are running, check the network. Otherwise start them with their data. "
+                                    + LAST_RESORT);
         }
     }
 

@@ -332,10 +332,7 @@ final class Coordinator {
                 if (value().origin() == ViewRecord.Origin.SURVIVORS && (waitedInFull || !context.peers.isReachable(member))) {
                     context.relapses.droppedOut(member);
                 }
-                context.out.note("gave up waiting for server " + member.serverId()
-                        + ", which did not receive the catch-up data for view " + viewId() + " within "
-                        + (context.now - stageSince) / 1_000_000 + " ms; it will be retried later. If this keeps happening, raise "
-                        + "failureTimeout");
+                noteDropped(member, waitedInFull && context.peers.isReachable(member));
             }
         }
         ViewRecord fewer = choice.without(value(), members, proposer.votes());
@@ -346,6 +343,16 @@ final class Coordinator {
         } else {
             proposer.giveUp();
         }
+    }
+
+    /** @param wasTooSlow whether it still responds, and only the failure timeout ended the wait */
+    private void noteDropped(MemberId joiner, boolean wasTooSlow) {
+        long waitedMillis = (context.now - stageSince) / 1_000_000;
+        context.out.note("gave up waiting for server " + joiner.serverId() + (wasTooSlow
+                ? ", which did not receive the catch-up data for view " + viewId() + " within " + waitedMillis
+                        + " ms; it will be retried later. If this keeps happening, raise failureTimeout"
+                : " after " + waitedMillis + " ms, because it stopped responding while it was joining view " + viewId()
+                        + "; it will be retried later"));
     }
 
     void onAccepted(MemberId from, Message.Accepted message) {

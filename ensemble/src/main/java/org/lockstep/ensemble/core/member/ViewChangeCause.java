@@ -80,11 +80,18 @@ final class ViewChangeCause {
             return "was unavailable"; // only the earlier incarnation could have known why
         }
         StandbyReason own = context.lagReports.of(member.serverId(), member.serverId());
-        if (own != null) {
+        if (own != null && own.isVoluntary()) {
             return "left (" + own.description() + ")";
         }
         if (member.equals(exited.get(member.serverId()))) {
             return "exited";
+        }
+        if (!context.peers.isReachable(member)) {
+            return "stopped responding";
+        }
+        // A report of delays lingers for many seconds, so it explains a departure only if nothing else does.
+        if (context.lagReports.isReported(member.serverId(), StandbyReason.STALLED, previous)) {
+            return "left (" + StandbyReason.STALLED.description() + ")";
         }
         for (MemberId reporter : previous.members()) {
             StandbyReason reported = context.lagReports.of(reporter.serverId(), member.serverId());
@@ -92,9 +99,7 @@ final class ViewChangeCause {
                 return "left (" + reported.description() + ")";
             }
         }
-        return context.peers.hears(member)
-                ? "lost contact with another member, or held up the log"
-                : "stopped responding";
+        return "lost contact with another member, or held up the log";
     }
 
     private static List<Integer> voterIds(ViewRecord view) {

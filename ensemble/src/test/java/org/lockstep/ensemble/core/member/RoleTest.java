@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Effects;
+import org.lockstep.ensemble.core.Input;
+import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
@@ -94,18 +97,34 @@ class RoleTest {
             assertNull(server(0).stall());
         }
 
-        List<String> causes = bench.effects.stream()
-                .filter(effect ->
-                        effect instanceof Effect.RoleChanged change && change.role() instanceof Role.Installing)
-                .map(effect -> ((Effect.RoleChanged) effect).cause())
-                .toList();
-        assertEquals(List.of("server 3 stopped responding", "server 3 stopped responding"), causes);
+        assertEquals(List.of("server 3 stopped responding", "server 3 stopped responding"), viewChangeCauses());
 
         bench.wake(2);
         bench.run(1_000);
         assertTrue(
                 bench.notes().stream().anyMatch(note -> note.startsWith("is outside view 2 of servers [1, 2], which")),
                 bench.notes().toString());
+    }
+
+    @Test
+    void aServerThatIsKilledAfterASlowSpellHasExited() {
+        MemberId victim = server(2).self();
+        bench.silence(2);
+        for (int index = 0; index < 2; index++) {
+            server(index).message(victim, new Message.Lag(Map.of(3, StandbyReason.BUSY)));
+            server(index).handle(new Input.ProcessGone(victim));
+        }
+        bench.run(THREE_FAILURE_TIMEOUTS_MILLIS);
+
+        assertEquals(List.of("server 3 exited", "server 3 exited"), viewChangeCauses());
+    }
+
+    private List<String> viewChangeCauses() {
+        return bench.effects.stream()
+                .filter(effect ->
+                        effect instanceof Effect.RoleChanged change && change.role() instanceof Role.Installing)
+                .map(effect -> ((Effect.RoleChanged) effect).cause())
+                .toList();
     }
 
     @Test

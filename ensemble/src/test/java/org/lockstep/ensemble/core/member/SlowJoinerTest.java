@@ -55,6 +55,21 @@ class SlowJoinerTest {
     }
 
     @Test
+    void aJoinerThatDiesIsNoReasonToRaiseTheTimeout() {
+        comeBack(0);
+        bench.lost = message -> {
+            if (message instanceof Message.JoinReady) {
+                bench.silence(2);
+            }
+            return message instanceof Message.JoinReady;
+        };
+        bench.run(20_000);
+
+        assertEquals(List.of(), notes("raise failureTimeout"));
+        assertEquals(1, notes("because it stopped responding while it was joining").size(), notes("").toString());
+    }
+
+    @Test
     void whoStaysOutsideSaysWhatItWaitsFor() {
         comeBack(0);
         bench.stuck = 2;
