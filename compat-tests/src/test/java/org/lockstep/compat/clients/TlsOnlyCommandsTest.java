@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -314,6 +315,10 @@ class TlsOnlyCommandsTest {
                 .set("ssl.keyStore.location", ensemble.serverKey.toString())
                 .set("ssl.trustStore.location", ensemble.trustStore.toString());
         try (ServerProcess apache = new ApacheProcess(options).start()) {
+            // ZooKeeper sets up TLS for its first connection, which can take longer than a command waits.
+            ToolTls.of(settings, ServerStores.NONE)
+                    .ask(new InetSocketAddress(apache.host(), securePort), false, "srvr", 1, (int)
+                            Await.LIMIT.toMillis());
             Operator operator = inThisJvm(settings);
             String from = " --from " + apache.host() + ":" + securePort;
             CompletableFuture<Run> following = CompletableFuture.supplyAsync(
