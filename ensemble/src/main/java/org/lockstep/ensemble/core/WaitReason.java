@@ -27,7 +27,8 @@ public enum WaitReason {
     String nextStep() {
         return switch (this) {
             case STARTING -> "";
-            case FIRST_VIEW -> "If the missing voters are running, check the network to their peer ports. Otherwise start them.";
+            case FIRST_VIEW ->
+                "If the missing voters are running, check the network to their peer ports. Otherwise start them.";
             case NO_MAJORITY, CUT_OFF ->
                 "If the missing voters are running, check the network to their peer ports."
                         + " Otherwise start them with their data."

@@ -35,7 +35,8 @@ class InvariantsTest {
         ONE_VALUE_PER_BALLOT(
                 "chooses again", "election/Coordinator", "if (phase() != Phase.GATHER)", "if (phase() == Phase.STAGE)"),
         JOINERS_HOLD_THE_BASE("joiners hold its base", PlantedBug.DECIDES_BEFORE_JOINER_READY.edits()),
-        CHOICE_HAS_A_MAJORITY("is chosen with only", "election/ViewChoice", "!isQuorum(votes.size())", "votes.isEmpty()"),
+        CHOICE_HAS_A_MAJORITY(
+                "is chosen with only", "election/ViewChoice", "!isQuorum(votes.size())", "votes.isEmpty()"),
         ACCEPTED_VIEW_IS_KEPT("ignores an accepted view", PlantedBug.ACCEPTED_IGNORED.edits()),
         MEMBERS_ARE_NOT_FED("is fed, but is a member", PlantedBug.JOINERS_FORWARDS_KEPT.edits()),
         FEEDS_ARE_CONTIGUOUS(
