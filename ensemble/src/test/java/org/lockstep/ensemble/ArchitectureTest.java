@@ -24,8 +24,8 @@ class ArchitectureTest {
     }
 
     @Test
-    void theRulesOfABallotNeedNoClockAndNoContext() {
-        noClasses().that().haveNameMatching(".*[.](Proposer|AcceptorRules)")
+    void theRulesOfBallotsAndOfHealthNeedNoClockAndNoContext() {
+        noClasses().that().haveNameMatching(".*[.](Proposer|AcceptorRules|health[.].*)")
                 .should().dependOnClassesThat().resideInAnyPackage("..core.context..", "..core.time..", "..core.steady..")
                 .check(classes);
     }

@@ -15,6 +15,7 @@
  * <tr><td>{@code election}</td><td>voting on the next view, and joining it</td></tr>
  * <tr><td>{@code steady}</td><td>life in a view</td></tr>
  * <tr><td>{@code context}</td><td>peers, voters and leases</td></tr>
+ * <tr><td>{@code health}</td><td>the rules that judge a voter</td></tr>
  * </table>
  *
  * <p>Twelve moments, from the first view to a broken link, are written down as text in this module's test resources, under {@code

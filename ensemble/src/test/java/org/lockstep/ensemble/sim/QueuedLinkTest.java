@@ -22,8 +22,7 @@ class QueuedLinkTest {
     @Tag("planted")
     @Test
     void itReturnsEarlyIfMissingAnswersDoNotCount() {
-        SourceEdit bug =
-                PlantedBug.edit("election/LagWatch", "meter.unansweredNanos(serverId) > context", "0 > context");
+        SourceEdit bug = PlantedBug.edit("health/HealthRules", "outsider.unansweredNanos >", "0 >");
         new PlantedCore(List.of(bug)).assertFinds("has returned", QueuedLinkTest::run);
     }
 

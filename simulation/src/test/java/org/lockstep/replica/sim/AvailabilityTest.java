@@ -25,11 +25,7 @@ class AvailabilityTest {
         ADAPTIVE_DEADLINES(Mode.SLOW_DISKS, PlantedBug.FIXED_DEADLINES.edits(), NO_WRITES),
         SLOW_SPARE_JOINS(Mode.SLOW_SPARE, PlantedBug.SLOW_SPARE_REFUSED.edits(), NO_WRITES),
         HUNG_DISK_IS_REPLACED(
-                Mode.HUNG_DISK,
-                CORE + "/election/LagWatch",
-                "private boolean hasHungDisk(int rank) {",
-                "private boolean hasHungDisk(int rank) { if (true) { return false; }",
-                NO_WRITES),
+                Mode.HUNG_DISK, CORE + "/health/HealthRules", "return member.diskWaitNanos >", "return 0 >", NO_WRITES),
         BLANK_DISK_HAS_NO_VOTE(
                 Mode.BLANK_MAJORITY,
                 CORE + "/context/Peers",

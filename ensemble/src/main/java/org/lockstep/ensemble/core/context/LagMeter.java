@@ -1,19 +1,24 @@
 package org.lockstep.ensemble.core.context;
 
+import static org.lockstep.ensemble.core.health.Baseline.NOTICEABLE_NANOS;
+import static org.lockstep.ensemble.core.health.Baseline.UNKNOWN;
+import static org.lockstep.ensemble.core.health.Baseline.USUAL_SILENCE_NANOS;
+
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.health.Baseline;
+import org.lockstep.ensemble.core.health.Observation;
 
 /**
  * Measures how long each voter has been silent, how far away it is, how long it has held up commits, and what delays
- * are usual. From these it derives the lag timeout. It affects only speed: a wrong measurement costs a view change.
+ * are usual. It affects only speed: a wrong measurement costs a view change.
  *
  * <p>Its clock leaves out the time in which this process did not run, because nobody could be heard then. Silence
  * counts only while this process is {@linkplain Schedule watchful}, because only then does it ping quiet servers.
@@ -21,14 +26,9 @@ import org.lockstep.ensemble.core.ViewRecord;
 @NullMarked
 public final class LagMeter {
     private static final long MILLI = 1_000_000;
-    /** The shortest timeout, for members that have not paused at all. Any recent delay raises it, up to twice this. */
-    private static final long TIMEOUT_NANOS_MIN = 25 * MILLI;
 
     /** This process counts as paused once a tick is later than this. */
     static final long TOLERANCE_NANOS = 15 * MILLI;
-
-    /** A healthy voter answers pings at least this often. */
-    private static final long USUAL_SILENCE_NANOS = 30 * MILLI;
 
     private static final long URGENT_PING_NANOS = 15 * MILLI;
     private static final long ROUTINE_PING_NANOS = 100 * MILLI;
@@ -39,7 +39,6 @@ public final class LagMeter {
     private static final int DELAY_PERIODS = 8;
 
     private static final int DELAY_OUTLIERS = 2;
-    private static final int TIMEOUT_PER_USUAL_DELAY = 4;
 
     /**
      * Hiccups are delays that are rarer than usual ones but keep coming, such as garbage collections: the fourth
@@ -49,8 +48,6 @@ public final class LagMeter {
 
     private static final long HICCUP_PERIOD_NANOS = 8000 * MILLI;
     private static final int HICCUP_OUTLIERS = 3;
-    private static final long HICCUP_NANOS_MIN = TIMEOUT_NANOS_MIN;
-    private static final int TIMEOUT_PER_HICCUP = 8;
 
     /**
      * Harm is the sum of a member's unusual delays, in which each fades with this time constant. A lossy link stalls
@@ -63,23 +60,17 @@ public final class LagMeter {
 
     private static final int SHORT_DELAY_DIVISOR = 3;
 
-    private static final int HARM_TIMEOUTS = 2;
-    private static final int HARM_FACTOR = 2;
-
     /** This much harm means that commits are held up for 1 % of the time. */
     private static final double SLOW_HARM_NANOS = HARM_FADE_NANOS / 100;
 
     /** The round trip is the shortest of the last second, so that queues do not count as distance. */
     private static final int ROUND_TRIP_PERIODS = 4;
 
-    private static final int DISTANT_FACTOR = 3;
-    private static final long DISTANT_MARGIN_NANOS = 5 * MILLI;
-    private static final long UNKNOWN = Long.MAX_VALUE;
-
     private final Context context;
     private final Map<Integer, Server> servers = new TreeMap<>();
     private final Server own;
     private long tickedAt;
+    private long[] scratch = {};
 
     private static final class Server {
         final RecentValues delays;
@@ -110,7 +101,7 @@ public final class LagMeter {
 
         void advance(long clock, long step) {
             harm = (long) (harm / (1 + step / HARM_FADE_NANOS));
-            harmlessAt = harm < TIMEOUT_NANOS_MIN ? clock : harmlessAt;
+            harmlessAt = harm < NOTICEABLE_NANOS ? clock : harmlessAt;
             delays.advance(clock);
             hiccups.advance(clock);
             roundTrips.advance(clock);
@@ -141,7 +132,7 @@ public final class LagMeter {
     LagMeter(Context context) {
         this.context = context;
         // A new process is slow and knows nothing, so it begins with the failure timeout.
-        own = new Server(context.options.failureTimeoutNanos() / TIMEOUT_PER_USUAL_DELAY);
+        own = new Server(context.options.failureTimeoutNanos() / Baseline.TIMEOUT_PER_USUAL_DELAY);
     }
 
     /** Whether this server looks for lagging members in this view. */
@@ -221,7 +212,7 @@ public final class LagMeter {
             server.addDelay(server.silence - USUAL_SILENCE_NANOS);
         } else if (context.relapses.hasRelapsed(serverId)) {
             // It stays out for long, and must not seem free of the hiccups that all servers have.
-            server.hiccups.add(Math.min(server.silence - USUAL_SILENCE_NANOS, 2 * HICCUP_NANOS_MIN));
+            server.hiccups.add(Math.min(server.silence - USUAL_SILENCE_NANOS, 2 * NOTICEABLE_NANOS));
         }
     }
 
@@ -272,54 +263,34 @@ public final class LagMeter {
     /** Whether commits are often held up even without that server. */
     boolean isSlowWithout(int serverId, ViewRecord view) {
         return ofRemaining(serverId, view, server -> server.harm) > SLOW_HARM_NANOS
-                || ofRemaining(serverId, view, server -> server.usualDelay() - server.distance()) >= TIMEOUT_NANOS_MIN;
+                || ofRemaining(serverId, view, server -> server.usualDelay() - server.distance()) >= NOTICEABLE_NANOS;
     }
 
-    /**
-     * Whether this member has recently held up commits for more than a timeout in all, and for much longer than the
-     * members that would remain. That stays true for a while, so members that it stalls at different moments agree.
-     */
-    public boolean isHarmful(int serverId, ViewRecord view) {
-        long harm = server(serverId).harm;
-        if (harm < TIMEOUT_NANOS_MIN) {
-            return false;
-        }
-        long tolerated = Math.max(HARM_TIMEOUTS * shortestTimeoutOf(serverId, view), timeoutOf(serverId, view));
-        return harm > tolerated + HARM_FACTOR * ofRemaining(serverId, view, server -> server.harm);
+    /** Records what has been measured of this server, and of the members that would remain without it. */
+    public void observe(int serverId, ViewRecord view, Observation voter) {
+        Server server = server(serverId);
+        voter.baseline = baselineOf(serverId, view);
+        voter.silenceNanos = server.silence;
+        voter.unansweredNanos = server == own ? 0 : context.awake.now() - server.answeredAt;
+        voter.roundTripNanos = server.roundTrip() == UNKNOWN ? 0 : server.roundTrip();
+        voter.harmNanos = server.harm;
     }
 
-    /**
-     * How long this member may be silent while commits wait. A demotion gains little if the remaining members have
-     * hiccups too, so the timeout then exceeds those.
-     */
-    public long timeoutOf(int serverId, ViewRecord view) {
-        long shortest = shortestTimeoutOf(serverId, view);
-        if (context.options.lag().timeoutNanos() != LagOptions.MEASURED) {
-            return shortest;
-        }
-        long hiccup = hiccupWithout(serverId, view);
-        return Math.min(Math.max(shortest, TIMEOUT_PER_HICCUP * hiccup), context.options.failureTimeoutNanos());
-    }
-
-    /** Much longer than the others usually hold back commits, and at least a view change. */
-    private long shortestTimeoutOf(int serverId, ViewRecord view) {
-        long configured = context.options.lag().timeoutNanos();
-        if (configured != LagOptions.MEASURED) {
-            return configured == LagOptions.DISABLED ? context.options.failureTimeoutNanos() : configured;
-        }
-        long longest = ofRemaining(serverId, view, Server::longestDelay);
-        long floor = TIMEOUT_NANOS_MIN + Math.min(TIMEOUT_NANOS_MIN, longest);
-        long timeout = Math.max(floor, TIMEOUT_PER_USUAL_DELAY * usualDelayWithout(serverId, view));
-        return Math.min(Math.max(timeout, context.diskPace.viewChangeNanos()), context.options.failureTimeoutNanos());
+    /** How the members that would remain without this server behave. */
+    public Baseline baselineOf(int serverId, ViewRecord view) {
+        long roundTrip = ofReplacements(serverId, view, Server::roundTrip);
+        return new Baseline(
+                context.options,
+                context.diskPace.viewChangeNanos(),
+                usualDelayWithout(serverId, view),
+                ofRemaining(serverId, view, Server::hiccup),
+                ofRemaining(serverId, view, Server::longestDelay),
+                ofRemaining(serverId, view, server -> server.harm),
+                roundTrip < 0 ? UNKNOWN : roundTrip);
     }
 
     private long usualDelayWithout(int serverId, ViewRecord view) {
         return ofRemaining(serverId, view, Server::usualDelay);
-    }
-
-    private long hiccupWithout(int serverId, ViewRecord view) {
-        long nanos = ofRemaining(serverId, view, Server::hiccup);
-        return nanos < HICCUP_NANOS_MIN ? 0 : nanos;
     }
 
     private long ofRemaining(int serverId, ViewRecord view, ToLongFunction<Server> delay) {
@@ -332,33 +303,10 @@ public final class LagMeter {
         return server(serverId).silence;
     }
 
-    /** For how long this server has been pinged without any answer. */
-    public long unansweredNanos(int serverId) {
-        return context.awake.now() - server(serverId).answeredAt;
-    }
-
     /** Whether this server, which need not be a member, has been silent for longer than a healthy one is. */
     public boolean isStalled(int serverId, ViewRecord view) {
-        long delay = silenceOf(serverId) - USUAL_SILENCE_NANOS;
-        return delay > 0
-                && isEnabledIn(view)
-                && delay > Math.max(shortestTimeoutOf(serverId, view), 2 * hiccupWithout(serverId, view));
-    }
-
-    /**
-     * Whether this server's round trip alone would make commits much slower. Under overload a queue may never empty, so
-     * the round trip must also exceed the delays of the others.
-     */
-    public boolean isDistant(int serverId, ViewRecord view) {
-        long roundTrip = server(serverId).roundTrip();
-        if (roundTrip == UNKNOWN || roundTrip <= DISTANT_MARGIN_NANOS) {
-            return false;
-        }
-        long without = ofReplacements(serverId, view, Server::roundTrip);
-        long delay = Math.max(usualDelayWithout(serverId, view), hiccupWithout(serverId, view));
-        return without >= 0
-                && without != UNKNOWN
-                && roundTrip > DISTANT_FACTOR * without + DISTANT_MARGIN_NANOS + delay;
+        return isEnabledIn(view)
+                && silenceOf(serverId) > baselineOf(serverId, view).silenceLimitNanos();
     }
 
     /**
@@ -366,15 +314,17 @@ public final class LagMeter {
      * there is no other member.
      */
     private long ofReplacements(int serverId, ViewRecord view, ToLongFunction<Server> measure) {
-        long[] values = new long[view.members().size()];
+        if (scratch.length < view.members().size()) {
+            scratch = new long[view.members().size()];
+        }
         int count = 0;
         for (MemberId member : view.members()) {
             if (member.serverId() != serverId && member.serverId() != context.self.serverId()) {
-                values[count++] = measure.applyAsLong(server(member.serverId()));
+                scratch[count++] = measure.applyAsLong(server(member.serverId()));
             }
         }
-        Arrays.sort(values, 0, count);
+        Arrays.sort(scratch, 0, count);
         int needed = Math.max(1, context.electorate.minView() - 1);
-        return count == 0 ? -1 : values[Math.min(needed, count) - 1];
+        return count == 0 ? -1 : scratch[Math.min(needed, count) - 1];
     }
 }

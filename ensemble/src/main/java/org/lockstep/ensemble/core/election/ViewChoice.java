@@ -195,7 +195,7 @@ public final class ViewChoice {
 
     /** A measured lag timeout also pays for the view changes of a demotion, but this one takes place anyway. */
     private long patienceNanos(MemberId member) {
-        long nanos = LATE_LAG_TIMEOUTS * context.lagMeter.timeoutOf(member.serverId(), previous);
+        long nanos = LATE_LAG_TIMEOUTS * context.lagMeter.baselineOf(member.serverId(), previous).lagTimeoutNanos();
         boolean isMeasured = context.options.lag().timeoutNanos() == LagOptions.MEASURED;
         return isMeasured ? Math.min(nanos, context.diskPace.toleratedCommitNanos()) : nanos;
     }

@@ -16,6 +16,7 @@ import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.context.Peers;
 import org.lockstep.ensemble.core.election.Succession;
 import org.lockstep.ensemble.core.election.Suspicion;
+import org.lockstep.ensemble.core.health.Verdict;
 import org.lockstep.ensemble.core.steady.ActiveView;
 import org.lockstep.ensemble.core.steady.Feeder;
 
@@ -241,6 +242,12 @@ final class InView implements RoleHandler {
     public boolean leave() {
         doWhatIsDue();
         return context.lagReports.of(context.self.serverId(), context.self.serverId()) == StandbyReason.STOPPING;
+    }
+
+    @Override
+    public Verdict verdictOn(MemberId member) {
+        int rank = view.record().rankOf(member);
+        return rank < 0 ? Verdict.HEALTHY : suspicion.verdictOn(rank);
     }
 
     @Override

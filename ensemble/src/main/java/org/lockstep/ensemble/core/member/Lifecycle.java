@@ -78,7 +78,7 @@ final class Lifecycle {
         probation = new Probation(context);
         role = new CurrentRole(context.out, context.options.isObserver(context.self.serverId()));
         stall = new StallWatch(context);
-        causes = new ViewChangeCause(context);
+        causes = new ViewChangeCause(context, member -> handler.verdictOn(member));
         decided = found.decided();
         if (!isBlank()) {
             context.histories.bind();

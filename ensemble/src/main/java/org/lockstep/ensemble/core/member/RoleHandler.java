@@ -11,6 +11,7 @@ import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.context.Peers;
+import org.lockstep.ensemble.core.health.Verdict;
 
 /**
  * What a process does with its inputs in its current role: {@link InView} or {@link OutOfView}. {@link Lifecycle}
@@ -53,6 +54,11 @@ interface RoleHandler {
     /** This server is shutting down. Returns whether it is a member of a view that can do without it. */
     default boolean leave() {
         return false;
+    }
+
+    /** What this process has concluded about another member of its view. */
+    default Verdict verdictOn(MemberId member) {
+        return Verdict.HEALTHY;
     }
 
     default @Nullable Position neededByFollowers() {

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.MemberId;
@@ -12,16 +13,19 @@ import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.health.Verdict;
 
 /** Explains a view change from the two views, and from what this server has seen of the members that left. */
 @NullMarked
 final class ViewChangeCause {
     private final Context context;
+    private final Function<MemberId, Verdict> verdicts;
     /** The last process that was seen to exit, by server id. */
     private final Map<Integer, MemberId> exited = new HashMap<>();
 
-    ViewChangeCause(Context context) {
+    ViewChangeCause(Context context, Function<MemberId, Verdict> verdicts) {
         this.context = context;
+        this.verdicts = verdicts;
     }
 
     void exited(MemberId process) {
@@ -86,6 +90,10 @@ final class ViewChangeCause {
         if (member.equals(exited.get(member.serverId()))) {
             return "exited";
         }
+        String failure = verdicts.apply(member).failure();
+        if (failure != null) {
+            return failure;
+        }
         if (!context.peers.isReachable(member)) {
             return "stopped responding";
         }
@@ -99,7 +107,7 @@ final class ViewChangeCause {
                 return "left (" + reported.description() + ")";
             }
         }
-        return "lost contact with another member, or held up the log";
+        return "was left out for a reason that this server did not observe";
     }
 
     private static List<Integer> voterIds(ViewRecord view) {

@@ -127,17 +127,16 @@ public enum PlantedBug {
     CUT_IGNORES_RETURN(edit("election/Coordinator", "choice.outdates(vote, value())", "false"),
             edit("election/Coordinator", "shouldJoinRestart(vote.from())", "false")),
     /** A member is demoted for a pause although the others pause just as much. */
-    DEMOTIONS_ALWAYS_GAIN(
-            edit("context/LagMeter", "long hiccup = hiccupWithout(serverId, view);", "if (true) { return shortest; } long hiccup = 0;")),
+    DEMOTIONS_ALWAYS_GAIN(edit("health/Baseline", "TIMEOUT_PER_HICCUP * hiccupNanos", "0")),
     /** A member is demoted only if it stalls all the others at the same moment. */
-    DELAYS_NOT_ADDED_UP(edit("context/LagMeter", "long harm = server(serverId).harm;", "long harm = 0;"),
-            edit("election/LagWatch", "meter.unansweredNanos(serverId) > context", "0 > context")),
+    DELAYS_NOT_ADDED_UP(edit("context/LagMeter", "voter.harmNanos = server.harm;", ""),
+            edit("health/HealthRules", "outsider.unansweredNanos >", "0 >")),
     FREEZES_ARE_HICCUPS(edit("context/LagMeter", "server.forgetDelays();", "")),
-    DEAF_MEMBER_TOLERATED(edit("election/LagWatch", " || receivesNothing(rank, waited)", "")),
+    DEAF_MEMBER_TOLERATED(edit("health/HealthRules", " || receivesNothing(voter, others)", "")),
     RESTART_CLEARS_FAILED_JOINS(edit("context/Peers", "peer.member = from;", "peer.member = from; peer.forgetFailedJoins();")),
     RELAPSE_RETURNS_SOON(edit("context/Relapses", "RELAPSE_FACTOR = 16", "RELAPSE_FACTOR = 1")),
     /** Only the sick server itself counts its departures. */
-    CRASH_CLEARS_RECORD(edit("election/LagWatch", "context.relapses.keepsOut(serverId, view.record())", "false")),
+    CRASH_CLEARS_RECORD(edit("election/HealthMonitor", "context.relapses.keepsOut(serverId, view.record())", "false")),
     /** A voter that has relapsed stays out although the view needs it. */
     RELAPSED_SPARE_REFUSED(edit("following/Outside", "if (probe.works())", "if (probe.works() && probation.reason() != StandbyReason.RELAPSED)")),
     LOW_DISK_STAYS_MEMBER(edit("context/LagReports", "context.lowDisk.leavesView()", "false")),

@@ -1,0 +1,189 @@
+package org.lockstep.ensemble.core.election;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.context.Peers;
+import org.lockstep.ensemble.core.health.Observation;
+import org.lockstep.ensemble.core.steady.ActiveView;
+import org.lockstep.ensemble.core.time.StallTimer;
+
+/** Fills this member's {@link Observation} of each voter, in one view. It draws no conclusions. */
+@NullMarked
+final class HealthMonitor {
+    private final Context context;
+    private final ActiveView view;
+    private final Member[] members;
+    private final Map<Integer, Observation> outsiders = new TreeMap<>();
+    private final NextSlot nextSlot;
+    private final BrokenLinks links;
+    private final long beganAt;
+    private final long runningSince;
+    private long barrier = Order.NONE;
+
+    private static final class Member {
+        final Observation observation = new Observation();
+        final StallTimer heartbeat;
+        final StallTimer deafness;
+        final StallTimer applying;
+        final StallTimer syncing;
+        long applyTarget = Order.NONE;
+        boolean hasExited;
+
+        Member(Context context) {
+            observation.isMember = true;
+            heartbeat = new StallTimer(context.running::now).restart();
+            deafness = new StallTimer(context.running::now).restart();
+            applying = new StallTimer(context.running::now).restart();
+            syncing = new StallTimer(context.running::now).restart();
+        }
+    }
+
+    HealthMonitor(Context context, ActiveView view) {
+        this.context = context;
+        this.view = view;
+        members = Stream.generate(() -> new Member(context))
+                .limit(view.record().members().size())
+                .toArray(Member[]::new);
+        nextSlot = new NextSlot(context, view);
+        links = new BrokenLinks(view, context.options.failureTimeoutNanos(), this::heartbeatSilenceNanos);
+        beganAt = context.now;
+        runningSince = context.running.now();
+    }
+
+    /** The member with this rank. This member is observed only for lag. */
+    Observation member(int rank) {
+        return members[rank].observation;
+    }
+
+    /** The voters outside the view that are heard, by server id. Empty while lag is not observed. */
+    Map<Integer, Observation> outsiders() {
+        return outsiders;
+    }
+
+    BrokenLinks links() {
+        return links;
+    }
+
+    long heartbeatSilenceNanos(int rank) {
+        return members[rank].heartbeat.nanos();
+    }
+
+    void exited(int rank) {
+        members[rank].hasExited = true;
+    }
+
+    /** Whether that member's process was seen to exit. */
+    boolean hasExited(int rank) {
+        return members[rank].hasExited;
+    }
+
+    /** A client waits until every member has fsynced {@code order}. */
+    void barrier(long order) {
+        barrier = order;
+    }
+
+    /** @param suspected the ranks whose rows no longer count as evidence about links */
+    void tick(long suspected) {
+        nextSlot.tick();
+        watchHeartbeats();
+        // The members of a new view first need time to meet.
+        boolean isYoung = context.now - beganAt <= 2 * context.options.failureTimeoutNanos();
+        long losers = isYoung ? 0 : links.losers(suspected);
+        boolean isOwnDiskStuck = fsyncStallNanos(view.me()) > context.diskPace.slowTimeoutNanos();
+        for (int rank = 0; rank < members.length; rank++) {
+            if (rank != view.me()) {
+                Observation seen = member(rank);
+                seen.hasExited = hasExited(rank) || isReplaced(rank);
+                seen.heartbeatSilenceNanos = heartbeatSilenceNanos(rank);
+                seen.deafNanos = deafNanos(rank);
+                seen.winsOwnLink = links.winsAgainstThis(rank);
+                seen.losesOtherLink = (losers >> rank & 1) != 0;
+                seen.holdsSlotNanos = nextSlot.heldUpNanos(rank);
+                long fsyncStallNanos = fsyncStallNanos(rank);
+                seen.fsyncStallNanos = isOwnDiskStuck ? 0 : fsyncStallNanos;
+                seen.applyStallNanos = applyStallNanos(rank);
+            }
+        }
+        observeLag();
+    }
+
+    /**
+     * A member has no heartbeat until it has installed the view. Any message counts instead, for as long as a disk may
+     * hold up a slot.
+     */
+    private void watchHeartbeats() {
+        boolean mayBeInstalling = context.running.now() - runningSince <= context.diskPace.slowTimeoutNanos();
+        long silent = 0;
+        for (int rank = 0; rank < members.length; rank++) {
+            if (rank != view.me()) {
+                StallTimer heartbeat = members[rank].heartbeat;
+                heartbeat.watch(view.table().heartbeat(rank));
+                Peers.Peer peer = context.peers.of(view.serverId(rank));
+                if (peer != null && mayBeInstalling && !view.table().hasStarted(rank)) {
+                    heartbeat.limitTo(context.running.now() - peer.heardAt);
+                }
+                silent |= heartbeat.nanos() > context.options.failureTimeoutNanos() ? 1L << rank : 0;
+            }
+        }
+        view.noteSilent(silent);
+    }
+
+    private long deafNanos(int rank) {
+        if (view.table().hears(rank, view.me())) {
+            members[rank].deafness.restart();
+        }
+        return members[rank].deafness.nanos();
+    }
+
+    private boolean isReplaced(int rank) {
+        MemberId member = view.record().members().get(rank);
+        Peers.Peer peer = context.peers.of(member.serverId());
+        return peer != null && peer.member != null && !peer.member.equals(member) && peer.heardAt > runningSince;
+    }
+
+    /** Under {@code durable} no write waits for a disk while enough others fsync, but its backlog fills the memory. */
+    private long fsyncStallNanos(int rank) {
+        long due = view.policy().isLazy() ? barrier : view.sequencer().delivered();
+        long mark = view.table().flushedMarks()[rank];
+        return members[rank].syncing.watch(mark, mark < due);
+    }
+
+    private long applyStallNanos(int rank) {
+        Member member = members[rank];
+        if (view.table().applied(rank) >= member.applyTarget) {
+            member.applyTarget = view.sequencer().delivered();
+            member.applying.restart();
+        }
+        return member.applying.nanos();
+    }
+
+    /** Without a majority nobody can be moved to standby, so delays are nobody's fault. */
+    private void observeLag() {
+        outsiders.clear();
+        if (!context.lagMeter.isEnabledIn(view.record()) || !context.peers.hearsMajority()) {
+            for (Member member : members) {
+                member.observation.baseline = null;
+            }
+            return;
+        }
+        nextSlot.measureLag();
+        for (int rank = 0; rank < members.length; rank++) {
+            context.lagMeter.observe(view.serverId(rank), view.record(), member(rank));
+            nextSlot.observeLag(rank, member(rank));
+            member(rank).extraDiskNanos = context.relapses.extraDiskNanos(view.serverId(rank));
+        }
+        for (int serverId : context.electorate.voterIds()) {
+            if (view.record().memberOn(serverId) == null && context.peers.hears(serverId)) {
+                Observation outsider = new Observation();
+                context.lagMeter.observe(serverId, view.record(), outsider);
+                outsider.hasRelapsed = context.relapses.keepsOut(serverId, view.record());
+                outsiders.put(serverId, outsider);
+            }
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package org.lockstep.ensemble.core.health;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.StandbyReason;
+
+/** What one member concludes about a voter: it is healthy, has failed, or belongs on standby. */
+@NullMarked
+public enum Verdict {
+    HEALTHY(null, null),
+
+    EXITED("exited", null),
+    SILENT("stopped responding", null),
+    CUT_LINK("lost contact with another member", null),
+    HOLDS_UP_LOG("held up the log for slowTimeout", null),
+    NOT_SYNCING("completed no fsync for slowTimeout", null),
+    NOT_APPLYING("fell behind with applying writes by slowTimeout", null),
+
+    STALLED(null, StandbyReason.STALLED),
+    DISTANT(null, StandbyReason.DISTANT),
+    BUSY(null, StandbyReason.BUSY),
+    RELAPSED(null, StandbyReason.RELAPSED);
+
+    private final @Nullable String failure;
+    private final @Nullable StandbyReason standbyReason;
+
+    Verdict(@Nullable String failure, @Nullable StandbyReason standbyReason) {
+        this.failure = failure;
+        this.standbyReason = standbyReason;
+    }
+
+    /** How the voter has failed, as a clause that follows its name; null if it has not. */
+    public @Nullable String failure() {
+        return failure;
+    }
+
+    /** Why the voter belongs on standby; null if it is healthy or has failed. */
+    public @Nullable StandbyReason standbyReason() {
+        return standbyReason;
+    }
+}
