@@ -51,7 +51,8 @@ plan_stages() {
     done
 }
 
-readonly SIMULATOR_TESTS='**/sim/*Test.java' MIGRATION_TESTS='**/compat/migration/*Test.java'
+readonly SIMULATOR_TESTS='**/sim/*Test.java' PROTOCOL_TESTS='**/ensemble/sim/*Test.java'
+readonly MIGRATION_TESTS='**/compat/migration/*Test.java'
 readonly BRIDGE=(gcc libc6-dev make librdmacm-dev libibverbs-dev)
 readonly SLOW=("${BRIDGE[@]}" git jdk25 last-release openssl procps iproute2 curl wget netcat-openbsd busybox-static)
 readonly CLIENTS=(prometheus chromium krb5-kdc krb5-admin-server python3-kazoo zookeeper-bin faketime zookeeper-scripts helm chdb)
@@ -72,12 +73,18 @@ run_lint() { actionlint .github/workflows/*.yml && .ci/lint && .ci/lint --self-t
 stage ci models 'the Promela models that have changed since the last release' git gcc libc6-dev spin
 run_models() { CHANGED_SINCE=$(last_release) logged models ensemble/src/model/check.sh; }
 
-stage ci simulators 'the fixed seeds of both simulators and the crash test' jdk25
-run_simulators() { simulate simulators '!planted'; }
+stage ci simulators "the fixed seeds of the protocol's simulator" jdk25
+run_simulators() { simulate simulators '!planted' "$PROTOCOL_TESTS"; }
+
+# Most of these use one processor. After the stage above, they would leave the other one idle at the end of CI.
+stage ci server-simulators "the fixed seeds of the whole server's simulator and the crash test" jdk25
+run_server-simulators() { simulate server-simulators '!planted' "$SIMULATOR_TESTS" "$(excluding "$PROTOCOL_TESTS")"; }
 
 # Each planted bug loads a new copy of the classes, and drops it before the optimizing compiler pays off.
 stage ci planted-bugs 'the simulators must find bugs that are planted in the product' jdk25
-run_planted-bugs() { simulate planted-bugs planted '-Dtest.compiler=-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m'; }
+run_planted-bugs() {
+    simulate planted-bugs planted "$SIMULATOR_TESTS" '-Dtest.compiler=-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m'
+}
 inputs[planted-bugs]='ensemble simulation'
 
 stage ci integration 'real servers and clients, power loss, and the upgrade from the last release' "${SLOW[@]}" "${CLIENTS[@]}"
@@ -101,7 +108,7 @@ inputs[rdma]="rdma ensemble/$SOURCES/ensemble/tcp"
 stage ci platform 'the Debian package under systemd' "${PLATFORM[@]}"
 tags[platform]='platform & !install'
 
-stage ci platform-install 'the image under Podman, and the commands of the README and the guides' "${PLATFORM[@]}"
+stage ci platform-install "the image's scripts, and the commands of the README and the guides" "${PLATFORM[@]}"
 tags[platform-install]=install
 inputs[platform-install]="$SCRIPT_INPUTS tools/dist server/tls README.md docs/getting-started.md docs/security.md"
 
@@ -119,7 +126,7 @@ stage release all-models 'every Promela model' gcc libc6-dev spin
 run_all-models() { logged all-models ensemble/src/model/check.sh; }
 
 stage release older-levels 'the simulators with more seeds of older feature levels' jdk25
-run_older-levels() { simulate older-levels '!planted' -Dsim.olderLevels=true; }
+run_older-levels() { simulate older-levels '!planted' "$SIMULATOR_TESTS" -Dsim.olderLevels=true; }
 
 stage release soak 'an hour of faults on three servers' root git iproute2 procps
 # shellcheck disable=SC2086
@@ -140,7 +147,7 @@ run_rdma-ensembles() { package && in_guest two && in_guest consistency; }
 stage release guest-limits 'the start script finds its cgroup v2 limits, in an emulated machine' rdma-guest
 run_guest-limits() { logged guest-limits rdma/guest/run.sh -t 1200 rdma/guest/limits.sh; }
 
-stage release platform-hosts "hardened containers, the AOT cache, and replacing Debian's ZooKeeper" "${PLATFORM[@]}"
+stage release platform-hosts "the image under Podman, the AOT cache, and replacing Debian's ZooKeeper" "${PLATFORM[@]}"
 run_platform-hosts() { slow_tests platform-hosts 'release & platform' verify; }
 
 stage release platform-faults 'Kubernetes: evictions, hung disks and cloned volumes' "${KUBERNETES[@]}"

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [quick, lint, models, simulators, planted-bugs, integration, scripts, bench, rdma]
+        stage: [quick, lint, models, simulators, server-simulators, planted-bugs, integration, scripts, bench, rdma]
     runs-on: ubuntu-24.04
     container:
       image: debian:12

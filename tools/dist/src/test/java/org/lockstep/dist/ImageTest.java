@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("install")
 class ImageTest {
+    @Tag("release")
     @Test
     @Tag("platform")
     void theImageHonoursTheOfficialOnesVariables() throws Exception {
