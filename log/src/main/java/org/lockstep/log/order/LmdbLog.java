@@ -115,8 +115,6 @@ public final class LmdbLog implements MemberLog {
             log.heldFiles.holdLog(directory.logFile());
             disk.segmentFiles().holdIn(log.heldFiles);
             log.unfolded.open(directory, options, toleratesDamage);
-            log.heldFiles.hold(directory.tailFile(0));
-            log.heldFiles.hold(directory.tailFile(1));
             log.heldFiles.remember(directory.tailBootFile());
             log.recovered = log.recover();
             log.mark(log.recovered.decided());

@@ -75,6 +75,7 @@ public final class Tail implements AutoCloseable {
     private TailFile open(int number, TailMedium medium) throws IOException {
         Path path = directory.tailFile(number);
         TailFile file = new TailFile(path, medium.open(path), directory.shortDiskId(), flushes, segments.open().buffer(), rule);
+        directory.heldFiles().hold(path);
         if (flushes) {
             try (Preallocation zeros = new Preallocation(path, fileBytes / STEPS)) {
                 zeros.ensure(0);

@@ -225,6 +225,21 @@ class DeletedFilesTest {
         }
     }
 
+    @Test
+    void aWriteAheadFileThatAChangeOfPolicyHasCreatedIsRestoredWithItsWrites() throws IOException {
+        data = temp.resolve("new");
+        files = data.resolve("lockstep-3");
+        try (DataDirectory directory = open();
+                LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
+            delete("tail.[01]");
+            changePolicy(log, FsyncPolicy.DURABLE);
+            log.secure(slots(1, 0, 4, 100));
+            log.sync();
+            delete("tail.[01]");
+        }
+        assertLastSlot(3);
+    }
+
     private static void changePolicy(LmdbLog log, FsyncPolicy policy) {
         ViewRecord view = Views.atLevel2(Views.view(1, 1, null), policy);
         log.install(view, view.members().get(0), Effect.Base.EMPTY, Trim.nothing(0));
