@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.HashSet;
@@ -126,9 +127,25 @@ public final class FileCheck {
             disposableFiles.add(file.toPath());
         }
         long nowMillis = System.currentTimeMillis();
-        if (nowMillis - file.lastModified() > MAX_AGE_MILLIS && !isTimeSignificant(file)) {
+        if (nowMillis - olderTimeMillis(file) > MAX_AGE_MILLIS && !isTimeSignificant(file)) {
             touch(file, nowMillis);
         }
+    }
+
+    /** Some jobs go by the access time, which writes do not change. That of a lock file cannot be set. */
+    private static long olderTimeMillis(File file) {
+        try {
+            BasicFileAttributes times = Files.readAttributes(file.toPath(), BasicFileAttributes.class);
+            long modifiedMillis = times.lastModifiedTime().toMillis();
+            long accessedMillis = times.lastAccessTime().toMillis();
+            return isLock(file) ? modifiedMillis : Math.min(modifiedMillis, accessedMillis);
+        } catch (IOException e) {
+            return Long.MAX_VALUE; // the server has just deleted it
+        }
+    }
+
+    private static boolean isLock(File file) {
+        return file.getName().endsWith("lock");
     }
 
     /** The time of that record tells whether a snapshot was put into version-2 later. */
@@ -138,7 +155,7 @@ public final class FileCheck {
 
     private static void touch(File file, long nowMillis) {
         try {
-            if (file.getName().endsWith("lock")) {
+            if (isLock(file)) {
                 // The other way opens the file, and closing it would drop this process's lock on it.
                 file.setLastModified(nowMillis);
             } else {

@@ -2,6 +2,7 @@ package org.lockstep.directory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.log.Fixtures.SMALL;
@@ -14,6 +15,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -238,6 +240,18 @@ class DeletedFilesTest {
             delete("tail.[01]");
         }
         assertLastSlot(3);
+    }
+
+    /** Like {@code find -atime}, tmpwatch goes by the access time, which writes do not change. */
+    @Test
+    void aFileThatIsOnlyWrittenGetsARecentAccessTime() throws IOException {
+        try (DataDirectory directory = open()) {
+            FileCheck check = begin(directory);
+            FileTime old = FileTime.fromMillis(0);
+            Files.setAttribute(directory.tailFile(0), "lastAccessTime", old);
+            check.run();
+            assertNotEquals(old, Files.getAttribute(directory.tailFile(0), "lastAccessTime"));
+        }
     }
 
     private static void changePolicy(LmdbLog log, FsyncPolicy policy) {
