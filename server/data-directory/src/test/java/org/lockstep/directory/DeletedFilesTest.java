@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -119,6 +120,16 @@ class DeletedFilesTest {
         delete("log*");
         assertLastSlot(3);
         assertEquals(1, list("tail.keep.*").size());
+    }
+
+    /** As kubectl cp leaves it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"log.mdb", "tail.keep.*"})
+    void aCopyWorksIfOneNameOfTheLogHasBecomeAnEmptyFile(String glob) throws IOException {
+        replaceWithACopy();
+        Files.write(list(glob).get(0), new byte[0]);
+        assertLastSlot(3);
+        assertTrue(Files.isSameFile(list("tail.keep.*").get(0), files.resolve("log.mdb")));
     }
 
     @Test

@@ -53,6 +53,7 @@ public final class DirectoryLock implements AutoCloseable {
         Path data = directory.resolve(DirectoryFormat.NAME);
         Path log = data.resolve(DataFiles.LOG_FILE);
         try {
+            LogLink.replaceIfEmpty(log);
             if (LogLink.restoreAtStart(log)) {
                 files.restorer().noteDeleted(log);
                 files.restorer().noteRestored(log);

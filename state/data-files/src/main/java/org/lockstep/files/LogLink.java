@@ -4,20 +4,24 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A second hard link to {@code log.mdb}, which cleanup jobs for ZooKeeper's {@code log.*} files do not match. Its name
  * makes it move with {@code tail.*}.
  *
  * <p>A copy of the directory may turn the link into a file of its own, which goes stale while an older release runs. So
- * the name ends with the inode number, and a file with another number is never used.
+ * the name ends with the inode number, and a file with another number never stands in for a missing log.
  */
 @NullMarked
 public final class LogLink {
+    private static final Logger LOG = LoggerFactory.getLogger(LogLink.class);
     private static final String PREFIX = "tail.keep.";
 
     private LogLink() {}
@@ -62,6 +66,22 @@ public final class LogLink {
         }
         restore(logFile, links.get(0));
         return true;
+    }
+
+    /**
+     * Replaces an empty {@code logFile} with its link. {@code kubectl cp} copies one of two hard links as an empty
+     * file, and log rotation puts one in place of the file that it has moved.
+     */
+    static void replaceIfEmpty(Path logFile) throws IOException {
+        if (!Files.isRegularFile(logFile) || Files.size(logFile) > 0) {
+            return;
+        }
+        List<Path> links = listBeside(logFile);
+        if (links.size() == 1 && Files.size(links.get(0)) > 0) {
+            Files.move(links.get(0), logFile, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.syncDirectory(logFile.resolveSibling(""));
+            LOG.warn("{} was empty, so it was replaced with its second name, {}", logFile, links.get(0));
+        }
     }
 
     /** Whether {@code link} is still the file that it was created for. */
