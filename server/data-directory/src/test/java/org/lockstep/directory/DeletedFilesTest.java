@@ -195,6 +195,17 @@ class DeletedFilesTest {
     }
 
     @Test
+    void aLogThatAStopHasRestoredHasItsLinkAgain() throws IOException {
+        try (DataDirectory directory = open();
+                LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+            delete("{log.mdb,tail.keep.*}");
+            log.secure(slots(1, 4, 6, 100));
+        }
+        delete("log*");
+        assertLastSlot(5);
+    }
+
+    @Test
     void whatTheServerDeletesStaysDeleted() throws IOException {
         DirectoryOwner owner = new DirectoryOwner(data);
         try (DataDirectory directory = open()) {

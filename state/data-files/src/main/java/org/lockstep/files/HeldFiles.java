@@ -168,6 +168,9 @@ public final class HeldFiles {
                 boolean isLinked = file.equals(logFile) && LogLink.isIntact(logLink);
                 if (which.test(file) && !isLinked && Files.notExists(file)) {
                     restorer.attempt(file, () -> copy(channel, file));
+                    if (file.equals(logFile) && Files.exists(file)) {
+                        link(file);
+                    }
                 }
             });
             restorer.log();
