@@ -216,8 +216,9 @@ final class DiskRepair {
     private Recovered asReplacement(Recovered found) {
         LOG.warn(
                 "This data directory is empty and belongs to an existing ensemble: waiting for data from the other"
-                        + " servers. To let it take part in the first view of a new ensemble, remove REPLACES-DAMAGED"
-                        + " from {}",
+                        + " servers. If all of them have quarantined their data, stop them and run zkServer.sh recover"
+                        + " (docs/recovery.md). To let this one take part in the first view of a new, empty ensemble"
+                        + " instead, remove REPLACES-DAMAGED from {}",
                 storage.path());
         return found.withoutBase(false);
     }
