@@ -36,7 +36,11 @@ class InvariantsTest {
                 "chooses again", "election/Coordinator", "if (phase() != Phase.GATHER)", "if (phase() == Phase.STAGE)"),
         JOINERS_HOLD_THE_BASE("joiners hold its base", PlantedBug.DECIDES_BEFORE_JOINER_READY.edits()),
         CHOICE_HAS_A_MAJORITY(
-                "is chosen with only", "election/ViewChoice", "!isQuorum(votes.size())", "votes.isEmpty()"),
+                "is chosen with only",
+                List.of(
+                        PlantedBug.edit("election/ViewChoice", "!isQuorum(votes.size())", "votes.isEmpty()"),
+                        PlantedBug.edit(
+                                "election/ViewChoice", "patient = waitedNanos <", "patient = Long.MAX_VALUE <"))),
         ACCEPTED_VIEW_IS_KEPT("ignores an accepted view", PlantedBug.ACCEPTED_IGNORED.edits()),
         MEMBERS_ARE_NOT_FED("is fed, but is a member", PlantedBug.JOINERS_FORWARDS_KEPT.edits()),
         FEEDS_ARE_CONTIGUOUS(
@@ -75,7 +79,7 @@ class InvariantsTest {
     private static Scenario scenario(Check check) {
         return switch (check) {
             case DELIVERY_IS_IN_THE_LOG -> Script.CRASH_BEFORE_APPEND;
-            case PROMISE_NEVER_FALLS, CHOICE_HAS_A_MAJORITY -> Script.CRASHES_AFTER_PROMISES;
+            case PROMISE_NEVER_FALLS -> Script.CRASHES_AFTER_PROMISES;
             case REPORT_IS_FROZEN, ACCEPTED_VIEW_IS_KEPT -> Script.BLACKOUT_AFTER_VIEW_CHANGE;
             case JOINERS_HOLD_THE_BASE, INSTALLS_ADVANCE -> Burst.CRASHES;
             case ACCEPTANCE_ENDS_LEASES, MEMBERS_ARE_NOT_FED -> Burst.STANDBYS;
