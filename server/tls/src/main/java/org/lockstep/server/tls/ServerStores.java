@@ -61,7 +61,10 @@ public record ServerStores(
                 .toList();
     }
 
+    /** A standalone server without a {@code server.N} line has no address. */
     private static List<String> hostsOf(Stream<EnsembleServer> servers) {
-        return servers.map(server -> server.address().host()).toList();
+        return servers.filter(server -> !server.addresses().isEmpty())
+                .map(server -> server.address().host())
+                .toList();
     }
 }
