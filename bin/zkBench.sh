@@ -68,5 +68,5 @@ fi
 # One thread works and its garbage is little: the plainest collector takes the least from the server under test.
 # shellcheck disable=SC2086  # JVMFLAGS holds several words
 exec "$java" -XX:+UseSerialGC -Xms128m -Xmx512m -XX:MaxDirectMemorySize=1g -Dlogback.configurationFile=logback-bench.xml \
-    "${properties[@]}" ${JVMFLAGS:-} \
+    -XX:+IgnoreUnrecognizedVMOptions -XX:-UseBASE64Intrinsics "${properties[@]}" ${JVMFLAGS:-} \
     -cp "$(jar_of):$root/tools/bench/target/lib/*" org.lockstep.bench.ZkBench "$@"
