@@ -27,6 +27,7 @@ final class AdminAddress implements SnapshotSource.Locator {
     private final Connector connector;
     private final boolean sendsPassword;
     private volatile @Nullable String found;
+    private volatile boolean isOutdated;
 
     /**
      * Does not connect yet.
@@ -45,7 +46,7 @@ final class AdminAddress implements SnapshotSource.Locator {
     @Override
     public String url() throws IOException {
         String url = found;
-        if (url != null) {
+        if (url != null && !isOutdated) {
             return url;
         }
         if (given.matches("https?://.*")) {
@@ -55,6 +56,9 @@ final class AdminAddress implements SnapshotSource.Locator {
             try {
                 port = connector.identify(socketAddress(HTTP + given));
             } catch (IOException e) {
+                if (url != null && Connector.isUnreachable(e)) {
+                    return url;
+                }
                 if (e instanceof ToolTls.Failure
                         || sendsPassword && connector.tls().isConfigured()) {
                     throw e;
@@ -67,7 +71,18 @@ final class AdminAddress implements SnapshotSource.Locator {
                             : (port.tls() ? HTTPS : HTTP) + given);
         }
         found = url;
+        isOutdated = false;
         return url;
+    }
+
+    /** The server may require HTTPS by now. An HTTPS address stays, so that no failure leads back to plaintext. */
+    @Override
+    public void failed() {
+        String url = found;
+        if (url != null && url.startsWith(HTTP) && !given.startsWith(HTTP)) {
+            connector.forget(socketAddress(url));
+            isOutdated = true;
+        }
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -78,6 +79,9 @@ public final class SnapshotSource {
         default SSLContext tls() throws IOException {
             return null;
         }
+
+        /** A request to that URL got no response, so the server may have been restarted with other settings. */
+        default void failed() {}
     }
 
     /** Without a password. */
@@ -135,12 +139,23 @@ public final class SnapshotSource {
         Duration limit = patience.compareTo(timeout) < 0 ? patience : timeout;
         String url = locator.url();
         HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/commands/snapshot?" + parameters))
-                .header("Authorization", "digest " + credentials).timeout(limit).build();
+                .header("Authorization", authorization()).timeout(limit).build();
         try {
             return accepted(client(url).send(request, head -> new TimedBody(limit)));
         } catch (HttpTimeoutException e) {
             throw e instanceof HttpConnectTimeoutException ? e : TimedBody.timedOut(limit);
+        } catch (RefusedException e) {
+            throw e;
+        } catch (IOException e) {
+            locator.failed();
+            throw e;
         }
+    }
+
+    /** ZooKeeper knows only the digest scheme, whose header can carry nothing but visible ASCII characters. */
+    private String authorization() {
+        return credentials.matches("[!-~]*") ? "digest " + credentials
+                : "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
     }
 
     private HttpClient client(String url) throws IOException {

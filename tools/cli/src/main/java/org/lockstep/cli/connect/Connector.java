@@ -87,6 +87,11 @@ public final class Connector implements Dialer {
                         "it closed the connection both with and without TLS (" + IoErrors.reason(tlsFailure) + ")");
     }
 
+    /** Makes the next {@link #identify} greet the port again. */
+    public void forget(InetSocketAddress address) {
+        ports.remove(name(address));
+    }
+
     /** Whether the error is that of a server that is down or frozen, which says nothing about TLS. */
     public static boolean isUnreachable(IOException e) {
         return e instanceof ConnectException
