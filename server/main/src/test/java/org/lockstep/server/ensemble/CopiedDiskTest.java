@@ -93,7 +93,10 @@ class CopiedDiskTest {
                 assertFalse(status.contains("Mode:"), status);
                 return status.contains("but no server that has a view");
             });
-            assertEquals(3, log.containing("run zkServer.sh recover").size());
+            assertEquals(
+                    3,
+                    log.containing("run zkServer.sh recover on this server only")
+                            .size());
 
             for (int id = 5; id <= 7; id++) {
                 ensemble.stop(id);
