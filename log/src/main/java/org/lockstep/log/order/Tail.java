@@ -250,8 +250,9 @@ public final class Tail implements AutoCloseable {
 
     /** No lazy policy writes here any more, and what one has written is not needed. */
     void endWritten() throws IOException {
-        directory.heldFiles().release(directory.tailBootFile()); // if it came back, a reboot would discard fsynced writes
-        if (Files.deleteIfExists(directory.tailBootFile())) {
+        // If it came back, a reboot would discard fsynced writes. Another program may have deleted it, and not durably.
+        boolean wasInUse = directory.heldFiles().release(directory.tailBootFile());
+        if (Files.deleteIfExists(directory.tailBootFile()) || wasInUse) {
             DurableFiles.syncDirectory(directory.logPath());
         }
     }

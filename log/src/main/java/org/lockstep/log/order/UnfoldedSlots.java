@@ -92,6 +92,7 @@ final class UnfoldedSlots implements AutoCloseable {
         if (goesOn && !discarded && !broken && openSegments.isEmpty()) { // as it is: a start that is refused later has lost nothing
             if (!policy.isLazy()) {
                 tail.writeAgain();
+                tail.endWritten(); // tail.boot may only be missing because another program has deleted it
             }
             return;
         }

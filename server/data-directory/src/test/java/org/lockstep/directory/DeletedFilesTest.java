@@ -237,6 +237,22 @@ class DeletedFilesTest {
     }
 
     @Test
+    void aBootIdThatWasDeletedBeforeAChangeToDurableStaysDeleted() throws IOException {
+        data = temp.resolve("new");
+        try (DataDirectory directory = open();
+                LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
+            Files.delete(directory.tailBootFile());
+            changePolicy(log, FsyncPolicy.DURABLE);
+            log.secure(slots(1, 0, 4, 100));
+            log.sync();
+        }
+        try (DataDirectory directory = DataDirectory.open(data, SMALL, "another boot");
+                LmdbLog log = openLog(directory, FsyncPolicy.DURABLE)) {
+            assertEquals(at(1, 3), log.last());
+        }
+    }
+
+    @Test
     void theBootIdIsRestoredAfterAChangeToNoSync() throws IOException {
         data = temp.resolve("new");
         try (DataDirectory directory = open();

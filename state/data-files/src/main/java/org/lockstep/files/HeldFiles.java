@@ -109,14 +109,15 @@ public final class HeldFiles {
         Files.deleteIfExists(file);
     }
 
-    /** The server no longer needs {@code file}. */
-    public synchronized void release(Path file) {
-        remembered.remove(file);
+    /** The server no longer needs {@code file}. Returns whether it was remembered. */
+    public synchronized boolean release(Path file) {
+        boolean wasRemembered = remembered.remove(file) != null;
         close(held.remove(file));
         if (file.equals(logFile)) {
             logFile = null;
             logLink = null;
         }
+        return wasRemembered;
     }
 
     /**
