@@ -11,12 +11,13 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DirectoryLock;
-import org.lockstep.files.DurableFiles;
+import org.lockstep.files.DiskSpace;
 import org.lockstep.files.FileRestorer;
 import org.lockstep.files.HeldFiles;
 import org.slf4j.Logger;
@@ -47,17 +48,22 @@ public final class FileCheck {
     private final HeldFiles heldFiles;
     private final FileRestorer restorer;
     private final Runnable restoreTables;
+    private final Supplier<DiskSpace> budget;
     private final Set<Path> disposableFiles = new HashSet<>();
     private final Set<Path> goneDirectories = new HashSet<>();
     private boolean needsReopening;
 
-    /** @param restoreTables restores the deleted files of the open state */
-    public FileCheck(DataFiles data, Runnable restoreTables) {
+    /**
+     * @param restoreTables restores the deleted files of the open state
+     * @param budget supplies the server's reserve and claims, which the copies leave free
+     */
+    public FileCheck(DataFiles data, Runnable restoreTables, Supplier<DiskSpace> budget) {
         this.dataDir = data.path().resolveSibling("");
         this.directories = Stream.of(data.path(), data.logPath()).distinct().toList();
         this.heldFiles = data.heldFiles();
         this.restorer = heldFiles.restorer();
         this.restoreTables = restoreTables;
+        this.budget = budget;
     }
 
     /** Takes stock of the files. It precedes the first {@link #run}. */
@@ -71,9 +77,18 @@ public final class FileCheck {
             }
             visit(directory);
         }
+        restorer.beginServing(directories, budget);
     }
 
-    /** Checks all files once, and returns whether some can be restored only by closing the log and the state. */
+    /** The server is about to close its files. */
+    public void end() {
+        restorer.endServing();
+    }
+
+    /**
+     * Checks all files once, and returns whether the server should close the log and the state to restore the rest.
+     * It must not while any file cannot be restored, because closing would lose that one.
+     */
     public boolean run() {
         restorer.recheck(() -> {
             directories.forEach(this::visit);
@@ -82,10 +97,10 @@ public final class FileCheck {
                 restorer.noteDeleted(file);
             }
             DirectoryLock.restoreDeleted(dataDir);
-            needsReopening = heldFiles.restoreWhileOpen();
             restoreTables.run();
+            needsReopening = heldFiles.restoreWhileOpen();
         });
-        return needsReopening;
+        return needsReopening && !restorer.hasFailures();
     }
 
     private void visit(Path directory) {
@@ -113,10 +128,7 @@ public final class FileCheck {
     /** A script that deletes the directory and then restarts the server means to reset it, so this waits one check. */
     private void recreateIfStillGone(Path directory) {
         if (!goneDirectories.add(directory)) {
-            restorer.restore(directory, () -> {
-                Files.createDirectory(directory);
-                DurableFiles.syncDirectory(directory.resolveSibling(""));
-            });
+            restorer.recreateDirectories();
         }
     }
 

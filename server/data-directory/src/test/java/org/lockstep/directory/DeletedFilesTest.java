@@ -9,7 +9,9 @@ import static org.lockstep.log.Fixtures.SMALL;
 import static org.lockstep.log.Fixtures.at;
 import static org.lockstep.log.Fixtures.openLog;
 import static org.lockstep.log.Fixtures.slots;
+import static org.lockstep.store.StoreFixtures.node;
 
+import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -25,12 +27,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.LogFailedException;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.DiskSpace;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.Views;
 import org.lockstep.log.order.LmdbLog;
+import org.lockstep.store.StateStore;
+import org.lockstep.store.StoreFixtures.MapCheckpoint;
 
 /** Another program deletes files of a data directory. */
 class DeletedFilesTest {
@@ -80,7 +87,7 @@ class DeletedFilesTest {
     }
 
     private static FileCheck begin(DataDirectory directory) {
-        FileCheck check = new FileCheck(directory, () -> {});
+        FileCheck check = new FileCheck(directory, () -> {}, () -> DiskSpace.UNLIMITED);
         check.begin();
         return check;
     }
@@ -295,6 +302,64 @@ class DeletedFilesTest {
     private static void changePolicy(LmdbLog log, FsyncPolicy policy) {
         ViewRecord view = Views.atLevel2(Views.view(1, 1, null), policy);
         log.install(view, view.members().get(0), Effect.Base.EMPTY, Trim.nothing(0));
+    }
+
+    private static StateStore openTables(DataDirectory directory) {
+        directory.markFeatureLevel(SharedSettings.LEVEL_TABLES);
+        return StateStore.open(directory, SMALL, new MetricRegistry());
+    }
+
+    private static void writeCheckpoint(StateStore store) {
+        store.write(new MapCheckpoint("mark").node("/a", node(1, new byte[10])));
+    }
+
+    @Test
+    void aCheckpointThatLacksDataDirNamesTheCause() throws IOException {
+        data = temp.resolve("new");
+        try (DataDirectory directory = DataDirectory.open(data, SMALL);
+                StateStore store = openTables(directory)) {
+            begin(directory);
+            DirectoryReplacement.deleteTree(data);
+            String message = assertThrows(LogFailedException.class, () -> writeCheckpoint(store))
+                    .getMessage();
+            assertTrue(message.contains(": " + data + " was deleted or moved"), message);
+        }
+        assertFalse(Files.exists(data));
+    }
+
+    @Test
+    void aCheckpointBringsBackBothDirectories() throws IOException {
+        data = temp.resolve("new");
+        Path logs = temp.resolve("logs");
+        try (DataDirectory directory = DataDirectory.open(data, logs, SMALL);
+                LmdbLog log = openLog(directory, FsyncPolicy.DURABLE);
+                StateStore store = openTables(directory)) {
+            FileCheck check = begin(directory);
+            DirectoryReplacement.deleteTree(directory.path());
+            DirectoryReplacement.deleteTree(directory.logPath());
+            writeCheckpoint(store);
+            log.secure(slots(1, 1, 4, 100));
+            check.end();
+        }
+        try (DataDirectory directory = DataDirectory.open(data, logs, SMALL);
+                LmdbLog log = openLog(directory, FsyncPolicy.DURABLE);
+                StateStore store = openTables(directory)) {
+            assertEquals(at(1, 3), log.last());
+            assertEquals(10, store.find("/a").data.length);
+        }
+    }
+
+    @Test
+    void theLastCheckpointDoesNotUndoAReset() throws IOException {
+        data = temp.resolve("new");
+        try (DataDirectory directory = DataDirectory.open(data, SMALL);
+                StateStore store = openTables(directory)) {
+            FileCheck check = begin(directory);
+            DirectoryReplacement.deleteTree(directory.path());
+            check.end();
+            assertThrows(LogFailedException.class, () -> writeCheckpoint(store));
+        }
+        assertFalse(DataDirectory.exists(data));
     }
 
     @Test

@@ -11,6 +11,7 @@ import static org.lockstep.log.Fixtures.slot;
 import static org.lockstep.log.Fixtures.slots;
 import static org.lockstep.log.Fixtures.slotsAfter;
 
+import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,14 +26,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataDirectoryException.Kind;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.log.order.LmdbLogTest;
+import org.lockstep.store.StateStore;
 import org.lockstep.store.StoreFixtures;
 import org.lockstep.store.legacy.LmdbState;
+import org.lockstep.store.lsm.TableFiles;
 
 /** A file system of 6 MiB that fills up. Needs the right to mount one. */
 @Tag("slow")
@@ -58,6 +62,30 @@ class FullDiskTest {
     @AfterEach
     void unmount() throws Exception {
         run("umount", small.toString());
+    }
+
+    @Test
+    void aStopRestoresDeletedTablesThatDoNotFitTwice() throws Exception {
+        run("mount", "-o", "remount,size=16m", small.toString());
+        int files = 10;
+        try (DataDirectory directory = DataDirectory.open(small, SMALL)) {
+            directory.markFeatureLevel(SharedSettings.LEVEL_TABLES);
+            try (StateStore store = StateStore.open(directory, SMALL, new MetricRegistry())) {
+                for (int i = 0; i < files; i++) {
+                    store.writeWithoutMerging(new StoreFixtures.MapCheckpoint("mark").node("/" + i, StoreFixtures.node(i, new byte[1 << 20])));
+                }
+                for (Path file : TableFiles.list(directory)) {
+                    Files.delete(file);
+                }
+                store.restoreDeletedTables();
+                assertEquals(List.of(), TableFiles.list(directory));
+            }
+            try (StateStore store = StateStore.open(directory, SMALL, new MetricRegistry())) {
+                for (int i = 0; i < files; i++) {
+                    assertEquals(1 << 20, store.find("/" + i).data.length);
+                }
+            }
+        }
     }
 
     @ParameterizedTest

@@ -51,7 +51,7 @@ final class FileWatch implements AutoCloseable {
      * @param reopen closes the node in an orderly way and opens it again; must return at once
      */
     FileWatch(DataFiles data, StateStore store, RecentDeletions deletions, Runnable reopen, MetricRegistry metrics) {
-        this.check = new FileCheck(data, store::restoreDeletedTables);
+        this.check = new FileCheck(data, store::restoreDeletedTables, store::diskSpace);
         this.restorer = data.heldFiles().restorer();
         this.deletions = deletions;
         this.reopen = reopen;
@@ -90,6 +90,7 @@ final class FileWatch implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        check.end();
         LockSupport.unpark(thread);
     }
 }

@@ -2,8 +2,10 @@ package org.lockstep.log.sim;
 
 import java.io.IOException;
 import java.util.Collections;
+import org.lockstep.directory.FileCheck;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.sim.LevelPlan;
+import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.sim.VolatileDisk.Loss;
 
 /** Situations that the random seeds of the crash test rarely reach. {@link ScriptRun} runs them. */
@@ -133,7 +135,47 @@ enum CrashScript {
         run.deleteFiles("log*");
     }),
     FILES_DELETED_WHILE_RUNNING(CrashScript::deleteFilesInUse),
-    LMDB_FILES_DELETED_WHILE_RUNNING(oldEngine(), CrashScript::deleteFilesInUse);
+    LMDB_FILES_DELETED_WHILE_RUNNING(oldEngine(), CrashScript::deleteFilesInUse),
+    LOG_DELETED_AGAIN_AFTER_A_STOP(run -> {
+        run.process(server -> {
+            storeFirstState(server);
+            run.deleteFiles("{log.mdb,tail.keep.*}");
+            server.close();
+        });
+        run.losePower(Loss.EVERYTHING);
+        run.deleteFiles("log*");
+    }),
+    LOG_REPLACED_WITH_AN_EMPTY_FILE(run -> {
+        run.process(CrashScript::storeFirstState);
+        run.replaceWithEmptyFile("log.mdb");
+        run.crashDuringTheStart();
+        run.losePower(Loss.EVERYTHING);
+    }),
+    FILES_DELETED_AROUND_A_CHANGE_OF_POLICY(run -> {
+        run.process(server -> {
+            run.choosePolicy(FsyncPolicy.NO_SYNC);
+            server.installView();
+            run.deleteFiles("tail.*");
+            run.choosePolicy(FsyncPolicy.DURABLE);
+            server.installView();
+            write(server, 10, 100);
+            run.deleteFiles("tail.*");
+            server.close();
+        });
+        run.losePower(Loss.EVERYTHING);
+    }),
+    FILES_DELETED_DURING_A_CHECKPOINT(run -> deleteDuringCheckpoint(run, () -> run.deleteFiles("state.*"))),
+    DIRECTORY_DELETED_DURING_A_CHECKPOINT(run -> deleteDuringCheckpoint(run, run::deleteDirectory)),
+    FILES_DELETED_ON_A_LOW_DISK(run -> run.process(server -> {
+        FileCheck check = beginFileCheck(server);
+        checkpoint(server, 4, 300_000);
+        run.deleteFiles("{tail.0,*.values}");
+        server.state().leaveSpareBytes(200_000);
+        boolean reopens = check.run();
+        server.state().requireReserve();
+        Violation.require(!reopens, "the server reopens, although its tables are missing");
+        server.close();
+    }));
 
     interface Steps {
         void run(ScriptRun run) throws IOException;
@@ -184,6 +226,26 @@ enum CrashScript {
             write(server, 2, 10_000);
             write(server, 10, 100);
             run.deleteFiles("{log,tail,state}.*");
+            server.close();
+        });
+        run.losePower(Loss.EVERYTHING);
+    }
+
+    private static FileCheck beginFileCheck(StorageProcess server) {
+        storeFirstState(server);
+        FileCheck check = server.state().newFileCheck();
+        check.begin();
+        return check;
+    }
+
+    private static void deleteDuringCheckpoint(ScriptRun run, Runnable deletion) throws IOException {
+        run.process(server -> {
+            FileCheck check = beginFileCheck(server);
+            write(server, 2, 70_000);
+            run.interleave(() -> server.state().checkpoint(server.lastDurable()), deletion);
+            write(server, 2, 100);
+            check.run();
+            check.run();
             server.close();
         });
         run.losePower(Loss.EVERYTHING);

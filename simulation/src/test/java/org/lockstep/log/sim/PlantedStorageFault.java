@@ -163,7 +163,46 @@ enum PlantedStorageFault {
     OUTDATED_MANIFEST_RESTORED(
             CrashScript.FILES_DELETED_WHILE_RUNNING,
             "the state is at",
-            edit("store/lsm/Versions", "stored = next;", ""));
+            edit("store/lsm/Versions", "stored = next;", "")),
+    RESTORED_LOG_NOT_LINKED(
+            CrashScript.LOG_DELETED_AGAIN_AFTER_A_STOP,
+            "log.mdb is damaged.*missing",
+            edit("files/HeldFiles", "file.equals(logFile) && Files.exists(file)", "false")),
+    EMPTY_LOG_NOT_REPLACED(
+            CrashScript.LOG_REPLACED_WITH_AN_EMPTY_FILE,
+            "log.mdb is damaged",
+            edit("files/DirectoryLock", "LogLink.replaceIfEmpty(log);", "")),
+    OUTDATED_WRITE_AHEAD_FILE_RESTORED(
+            CrashScript.FILES_DELETED_AROUND_A_CHANGE_OF_POLICY,
+            "acknowledged slot .* is lost",
+            edit(
+                    "log/order/Tail",
+                    "directory.heldFiles().hold(path);",
+                    "if (directory.heldFiles().channelOf(path) == null) { directory.heldFiles().hold(path); }")),
+    OUTDATED_BOOT_ID_RESTORED(
+            CrashScript.FILES_DELETED_AROUND_A_CHANGE_OF_POLICY,
+            "acknowledged slot .* is lost",
+            edit("log/order/UnfoldedSlots", "tail.endWritten(); //", "//")),
+    NEW_TABLE_OPENED_BY_NAME(
+            CrashScript.FILES_DELETED_DURING_A_CHECKPOINT,
+            "table is damaged: it is missing",
+            edit("store/table/TableWriter", "new Table(path, id, mapping)", "new Table(path, id)")),
+    DELETED_MANIFEST_DRAFT_NOT_WRITTEN_AGAIN(
+            CrashScript.FILES_DELETED_DURING_A_CHECKPOINT,
+            "state.manifest.new was deleted",
+            edit("files/FileCreation", "MAX_ATTEMPTS = 3", "MAX_ATTEMPTS = 1")),
+    CHECKPOINT_DOES_NOT_RECREATE_THE_DIRECTORY(
+            CrashScript.DIRECTORY_DELETED_DURING_A_CHECKPOINT,
+            "lockstep-3 was deleted",
+            edit("files/FileCreation", ".recreateDirectories()", "")),
+    COPIES_USE_THE_RESERVE(
+            CrashScript.FILES_DELETED_ON_A_LOW_DISK,
+            "the reserve is in use",
+            edit("files/FileRestorer", "space.claimedBytes() + space.comfortableBytes()", "0")),
+    SERVER_REOPENS_WITHOUT_ITS_TABLES(
+            CrashScript.FILES_DELETED_ON_A_LOW_DISK,
+            "although its tables are missing",
+            edit("files/FileRestorer", "!failed.isEmpty()", "false"));
 
     /** Null for a bug that the random seeds must find. */
     final CrashScript script;

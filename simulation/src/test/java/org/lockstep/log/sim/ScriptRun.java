@@ -3,6 +3,7 @@ package org.lockstep.log.sim;
 import java.io.IOException;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.lockstep.fsync.FsyncPolicy;
 
 /**
  * Runs a {@link CrashScript} without randomness, and checks a last recovery. A script that asks for an event "at any
@@ -65,6 +66,19 @@ public final class ScriptRun implements Consumer<String> {
 
     void deleteFiles(String glob) {
         machine.deleteFiles(glob);
+    }
+
+    void deleteDirectory() {
+        machine.deleteDirectory();
+    }
+
+    void replaceWithEmptyFile(String name) throws IOException {
+        machine.replaceWithEmptyFile(name);
+    }
+
+    /** The next view has this policy. */
+    void choosePolicy(FsyncPolicy policy) {
+        machine.workload.choosePolicy(policy);
     }
 
     /** Lets another thread interrupt these steps once, at any point. */

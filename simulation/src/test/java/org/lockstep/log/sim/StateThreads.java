@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.lockstep.directory.FileCheck;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.files.DataFiles;
@@ -167,6 +168,24 @@ final class StateThreads implements AutoCloseable {
 
     void reportFreeBytes(long bytes) {
         state.updateDiskSpace(bytes, bytes, RESERVE_BYTES, 0, 1);
+    }
+
+    FileCheck newFileCheck() {
+        return new FileCheck(directory, state::restoreDeletedTables, state::diskSpace);
+    }
+
+    /** Leaves only this much of the disk free beyond what the server keeps for itself. */
+    void leaveSpareBytes(long bytes) {
+        reportFreeBytes(RESERVE_BYTES);
+        disk.setFreeBytes(keptBytes() + bytes);
+    }
+
+    private long keptBytes() {
+        return state.diskSpace().claimedBytes() + state.diskSpace().comfortableBytes();
+    }
+
+    void requireReserve() {
+        Violation.require(disk.freeBytes() >= keptBytes(), "the reserve is in use");
     }
 
     void markFeatureLevel(int level) {

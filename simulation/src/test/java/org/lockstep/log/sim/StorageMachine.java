@@ -72,6 +72,20 @@ final class StorageMachine {
         }
     }
 
+    void deleteDirectory() {
+        deleteFiles("*");
+        try {
+            Files.delete(dataDir.resolve(DirectoryFormat.NAME));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void replaceWithEmptyFile(String name) throws IOException {
+        deleteFiles(name);
+        Files.createFile(dataDir.resolve(DirectoryFormat.NAME).resolve(name));
+    }
+
     long recoveries() {
         return recoveries;
     }

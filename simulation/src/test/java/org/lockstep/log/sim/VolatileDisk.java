@@ -186,9 +186,11 @@ final class VolatileDisk {
         directoryChanges.add(new DirectoryChange(null, link, () -> Files.delete(link)));
     }
 
-    /** Another program deletes a file, and that reaches the disk before anything else does. */
+    /** Another program deletes a file, and that reaches the disk before anything else does. Writers go on. */
     void deleteDurably(Path path) throws IOException {
+        Path hidden = hiddenName(path);
         remove(path);
+        channels.replaceAll((channel, name) -> name.equals(path) ? hidden : name);
     }
 
     void delete(Path path) throws IOException {
@@ -201,13 +203,18 @@ final class VolatileDisk {
             Files.delete(path);
             return () -> {};
         }
-        Path hidden = deletedFiles.resolve(String.valueOf(deletions++));
+        Path hidden = hiddenName(path);
+        deletions++;
         Files.move(path, hidden);
         relink(path, hidden);
         return () -> {
             Files.move(hidden, path);
             relink(hidden, path);
         };
+    }
+
+    private Path hiddenName(Path path) {
+        return deletedFiles.resolve(deletions + "-" + path.getFileName());
     }
 
     private void relink(Path from, Path to) {

@@ -84,6 +84,10 @@ final class Workload {
         return random.nextBoolean() ? FsyncPolicy.DURABLE : FsyncPolicy.values()[random.nextInt(3)];
     }
 
+    void choosePolicy(FsyncPolicy next) {
+        policy = next;
+    }
+
     boolean has(StorageFault fault) {
         return faults.contains(fault);
     }

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,13 +33,17 @@ public final class FileRestorer {
     private static final int BUFFER_BYTES = 256 << 10;
     private static final int MAX_LOGGED_NAMES = 10;
 
-    /** A copy must leave this much free space, because a full disk would stop the server. */
-    private static final long MARGIN_BYTES = 16 << 20;
+    /** A failure that lasts is logged again after this many checks. */
+    private static final int CHECKS_PER_REMINDER = 30;
+
+    /** What large copies leave free beside a server that has no reserve, because a full disk would stop it. */
+    private static final long MIN_KEPT_BYTES = 16 << 20;
 
     /** The identities of dataDir and dataLogDir. */
     private final Map<Path, Optional<Object>> roots = new HashMap<>();
 
     private final Object copyLock = new Object();
+    private final Object directoryLock = new Object();
     private final Set<Path> missing = new ConcurrentSkipListSet<>();
     private final AtomicInteger deletedCount = new AtomicInteger();
     private final Set<Path> unconfirmed = new HashSet<>();
@@ -46,6 +51,9 @@ public final class FileRestorer {
     private final Set<Path> newlyRestored = new TreeSet<>();
     private final Set<Path> failed = new HashSet<>();
     private final List<String> newFailures = new ArrayList<>();
+    private volatile List<Path> recreatedDirectories = List.of();
+    private volatile Supplier<DiskSpace> budget = () -> DiskSpace.UNLIMITED;
+    private int checks;
 
     /** The content of a deleted file. */
     public interface Content {
@@ -74,6 +82,41 @@ public final class FileRestorer {
     /** Deletes what a crash during a copy has left in {@code directory}. */
     public static void removeDraft(Path directory) throws IOException {
         Files.deleteIfExists(directory.resolve(DRAFT));
+    }
+
+    /**
+     * The server begins to serve.
+     *
+     * @param directories those that {@link #recreateDirectories} covers from now on
+     * @param space supplies the server's reserve and claims
+     */
+    public void beginServing(List<Path> directories, Supplier<DiskSpace> space) {
+        recreatedDirectories = directories;
+        budget = space;
+    }
+
+    /** The server stops. A directory that is gone by now stays so, because a script may be resetting the server. */
+    public void endServing() {
+        recreatedDirectories = List.of();
+    }
+
+    /** Creates the deleted directories again. It covers all, because a state without its log would not start. */
+    public void recreateDirectories() {
+        synchronized (directoryLock) {
+            for (Path directory : recreatedDirectories) {
+                if (Files.notExists(directory)) {
+                    restore(directory, () -> {
+                        Files.createDirectory(directory);
+                        DurableFiles.syncDirectory(directory.resolveSibling(""));
+                    });
+                }
+            }
+        }
+    }
+
+    /** Whether the last check has found a file that cannot be restored. */
+    public synchronized boolean hasFailures() {
+        return !failed.isEmpty();
     }
 
     /** The files that the server needs and has not restored. Never blocks. */
@@ -112,6 +155,7 @@ public final class FileRestorer {
         try {
             requireSameRoot(file);
             step.run();
+            noteSuccess(file);
             return true;
         } catch (IOException | UnsupportedOperationException e) {
             noteFailure(file, e);
@@ -132,21 +176,34 @@ public final class FileRestorer {
         }
     }
 
-    /** Throws unless copies of this size can be written beside {@code file}. */
-    static void requireRoom(Path file, long bytes) throws IOException {
+    /**
+     * Records these files as missing, and returns whether copies of this total size leave the server its reserve and
+     * claims. A deleted file keeps its disk space for as long as the server uses it.
+     */
+    public boolean hasRoomFor(List<Path> files, long bytes) {
+        DiskSpace space = budget.get();
+        long keptBytes = Math.max(MIN_KEPT_BYTES, space.claimedBytes() + space.comfortableBytes());
+        boolean fits = true;
+        for (Path file : files) {
+            fits &= attempt(file, () -> requireFreeBytes(file, bytes + keptBytes));
+        }
+        return fits;
+    }
+
+    private static void requireFreeBytes(Path file, long bytes) throws IOException {
         Path directory = file.resolveSibling("");
         if (!Files.isWritable(directory)) {
             throw new IOException(directory + " is missing or not writable");
         }
-        if (FreeBytes.at(directory) - MARGIN_BYTES < bytes) {
-            throw new IOException(directory + " needs " + ((bytes + MARGIN_BYTES >> 20) + 1) + " MB of free space");
+        if (FreeBytes.at(directory) < bytes) {
+            throw new IOException(directory + " needs " + ((bytes >> 20) + 1) + " MB of free space");
         }
     }
 
     private void copy(Path file, long bytes, Content content) throws IOException {
         Path draft = file.resolveSibling(DRAFT);
         synchronized (copyLock) {
-            requireRoom(file, bytes);
+            requireFreeBytes(file, bytes + DiskSpace.MIN_MARGIN_BYTES);
             try {
                 write(draft, bytes, content);
                 Files.move(draft, file);
@@ -187,11 +244,15 @@ public final class FileRestorer {
 
     synchronized void noteRestored(Path file) {
         missing.remove(file);
-        failed.remove(file);
         newlyRestored.add(file);
     }
 
-    private synchronized void noteFailure(Path file, Exception cause) {
+    private synchronized void noteSuccess(Path file) {
+        failed.remove(file);
+    }
+
+    synchronized void noteFailure(Path file, Exception cause) {
+        noteMissing(file);
         if (failed.add(file)) {
             newFailures.add(file + " (" + cause + ")");
         }
@@ -201,6 +262,9 @@ public final class FileRestorer {
     public void recheck(Runnable check) {
         synchronized (this) {
             unconfirmed.addAll(missing);
+            if (++checks % CHECKS_PER_REMINDER == 0) {
+                failed.clear();
+            }
         }
         check.run();
         synchronized (this) {

@@ -128,11 +128,12 @@ public final class HeldFiles {
     public synchronized boolean restoreWhileOpen() {
         restoreUnchanging(file -> true);
         List<Path> deleted = held.keySet().stream().filter(Files::notExists).toList();
-        boolean restorable = !deleted.isEmpty();
-        for (Path file : deleted) {
-            restorable &= restorer.attempt(file, () -> FileRestorer.requireRoom(file, bytesOf(deleted)));
+        try {
+            return !deleted.isEmpty() && restorer.hasRoomFor(deleted, bytesOf(deleted));
+        } catch (IOException e) {
+            deleted.forEach(file -> restorer.noteFailure(file, e));
+            return false;
         }
-        return restorable;
     }
 
     private long bytesOf(List<Path> files) throws IOException {

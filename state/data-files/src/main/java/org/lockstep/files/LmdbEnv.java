@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.DbiFlags;
@@ -192,11 +193,22 @@ public final class LmdbEnv implements AutoCloseable {
 
     /** As {@link #failed(String, Throwable)}, of any file. */
     public static LogFailedException failed(Path file, String doing, Throwable cause) {
+        if (cause instanceof NoSuchFileException missing && missing.getFile() != null) {
+            return new LogFailedException("cannot " + doing + " " + file + ": " + topmostMissing(Path.of(missing.getFile()))
+                    + " was deleted or moved, or its volume is gone. Put it back if you can, stop any job that deletes files there, and "
+                    + "start this server again. Without its files, it needs the other servers of its ensemble or a backup "
+                    + "(docs/troubleshooting.md#files-were-deleted)", cause);
+        }
         if (isSpaceLow(file) || DiskSpace.isExhaustedBy(cause)) {
             return new LogFailedException("cannot " + doing + " " + file + ": " + fullDisk(file), cause);
         }
         return new LogFailedException("cannot " + doing + " " + file + ": " + cause.getMessage()
                 + "; check the disk and the kernel log, then start this server again", cause);
+    }
+
+    private static Path topmostMissing(Path file) {
+        Path parent = file.getParent();
+        return parent != null && Files.notExists(parent) ? topmostMissing(parent) : file;
     }
 
     /** True when {@code file}'s file system can be written to and has next to nothing left. */

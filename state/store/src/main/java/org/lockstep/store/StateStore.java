@@ -417,7 +417,7 @@ public final class StateStore implements Store {
     private void closeCurrent() {
         try (Store closing = current) {
             if (closing instanceof TableStore tables) {
-                tables.restoreDeleted(heldFiles.restorer());
+                tables.restoreForClosing(heldFiles.restorer());
             }
         }
         heldFiles.restoreAndRelease(directory.stateFile()::equals);

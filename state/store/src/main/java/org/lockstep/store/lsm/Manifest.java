@@ -16,6 +16,7 @@ import org.lockstep.files.Checksums;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DurableFiles;
+import org.lockstep.files.FileCreation;
 import org.lockstep.files.MetaPages;
 import org.lockstep.store.table.StoredFile;
 import org.lockstep.store.table.Table;
@@ -53,8 +54,12 @@ record Manifest(
 
     /** Replaces {@code file} atomically and durably. The version's files must be fsynced. */
     static void write(Path file, String diskId, TableNames names, long nextNumber, Version version) throws IOException {
-        DurableFiles.syncDirectory(names.directory()); // the names of new files
-        DurableFiles.write(file, encode(diskId, names, nextNumber, version));
+        byte[] content = encode(diskId, names, nextNumber, version);
+        FileCreation.retry(file, () -> {
+            DurableFiles.syncDirectory(names.directory()); // the names of new files
+            DurableFiles.write(file, content);
+            return file;
+        });
     }
 
     static byte[] encode(String diskId, TableNames names, long nextNumber, Version version) {

@@ -257,6 +257,12 @@ public final class TableStore implements Store {
         versions.restoreDeleted(restorer);
     }
 
+    /** The same, but it needs free space for only one file. Only {@link #close} may follow. */
+    public void restoreForClosing(FileRestorer restorer) {
+        fetches.close();
+        versions.restoreForClosing(restorer);
+    }
+
     /** Makes a state from {@link #create}, which has been checked, the directory's own. */
     void publish() {
         modify("write a manifest to", () -> versions.publish(directory.manifestFile()));

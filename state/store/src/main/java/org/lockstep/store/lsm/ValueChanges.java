@@ -2,6 +2,8 @@ package org.lockstep.store.lsm;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +26,7 @@ final class ValueChanges implements AutoCloseable {
     private final Pacing pacing;
     private final NodeRecords records;
     private final Map<Long, Version.Values> values;
+    private final List<ValueFile> finished = new ArrayList<>();
     private @Nullable ValueWriter writer;
     private long addedBytes;
 
@@ -72,6 +75,7 @@ final class ValueChanges implements AutoCloseable {
     private void finishFile() throws IOException {
         if (writer != null) {
             ValueFile file = writer.finish();
+            finished.add(file);
             values.put(file.number(), new Version.Values(file, writer.dataBytes()));
             writer = null;
         }
@@ -85,6 +89,11 @@ final class ValueChanges implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        for (ValueFile file : finished) {
+            if (!versions.current().values().containsKey(file.number())) {
+                file.close(); // it was not committed, and its memory map would keep its disk space
+            }
+        }
         if (writer != null) {
             writer.close();
         }

@@ -191,7 +191,6 @@ final class Versions implements AutoCloseable {
      */
     void commit(Version next) {
         files.addAll(next.files());
-        next.values().values().forEach(values -> values.file().open());
         try {
             if (manifest != null) {
                 synchronized (manifestLock) {
@@ -218,40 +217,80 @@ final class Versions implements AutoCloseable {
         }
     }
 
-    /** Writes back the current files that another program has deleted. Any thread. */
+    /** Writes back the current files that another program has deleted, if all of them fit. Any thread. */
     void restoreDeleted(FileRestorer restorer) {
         synchronized (restoreLock) {
             Path file = manifest;
             if (closed || file == null) {
                 return;
             }
-            if (current.files().stream().anyMatch(each -> Files.notExists(each.path()))) {
+            if (!deletedFilesOf(current).isEmpty()) {
                 restoreTables(restorer);
             }
-            synchronized (manifestLock) {
-                // A first manifest may not have been written yet.
-                if (storedNextNumber > 0 && Files.notExists(file)) {
-                    restorer.restore(file, Manifest.encode(diskId, names, storedNextNumber, stored));
-                }
-            }
+            restoreManifest(restorer, file);
         }
+    }
+
+    private static List<StoredFile> deletedFilesOf(Version version) {
+        return version.files().stream()
+                .filter(file -> Files.notExists(file.path()))
+                .toList();
     }
 
     private void restoreTables(FileRestorer restorer) {
         try (Pin pin = pin(() -> Long.MAX_VALUE, false)) {
             pin.beginRead();
             try {
-                for (StoredFile file : pin.version.files()) {
-                    if (Files.notExists(file.path())) {
-                        restorer.restore(file.path(), file.bytes(), (offset, into, length) -> {
-                            if (!file.readMapped(offset, into, length)) {
-                                throw new IOException("it is too large for a memory map");
-                            }
-                        });
+                List<StoredFile> deleted = deletedFilesOf(pin.version);
+                if (!restorer.hasRoomFor(deleted.stream().map(StoredFile::path).toList(), bytesOf(deleted))) {
+                    return;
+                }
+                for (StoredFile file : deleted) {
+                    if (restorer.hasRoomFor(List.of(file.path()), file.bytes())) { // clients write meanwhile
+                        restore(restorer, file);
                     }
                 }
             } finally {
                 pin.endRead();
+            }
+        }
+    }
+
+    private static void restore(FileRestorer restorer, StoredFile file) {
+        restorer.restore(file.path(), file.bytes(), (offset, into, length) -> {
+            if (!file.readMapped(offset, into, length)) {
+                throw new IOException("it is too large for a memory map");
+            }
+        });
+    }
+
+    private void restoreManifest(FileRestorer restorer, Path file) {
+        synchronized (manifestLock) {
+            // A first manifest may not have been written yet.
+            if (storedNextNumber > 0 && Files.notExists(file)) {
+                restorer.restore(file, Manifest.encode(diskId, names, storedNextNumber, stored));
+            }
+        }
+    }
+
+    /**
+     * Writes back the deleted files just before {@link #close}. Each is closed as soon as it is copied, which frees its
+     * space for the next.
+     */
+    void restoreForClosing(FileRestorer restorer) {
+        synchronized (restoreLock) {
+            Path manifestFile = manifest;
+            if (closed || manifestFile == null) {
+                return;
+            }
+            List<StoredFile> deleted = deletedFilesOf(current);
+            Set<StoredFile> others = new HashSet<>(files);
+            deleted.forEach(others::remove);
+            closeFiles(others);
+            restoreManifest(restorer, manifestFile);
+            for (StoredFile file : deleted) {
+                restore(restorer, file);
+                closeFiles(Set.of(file));
             }
         }
     }
@@ -353,16 +392,20 @@ final class Versions implements AutoCloseable {
     @Override
     public void close() throws IOException {
         synchronized (restoreLock) {
-            synchronized (readLock) {
-                closed = true;
-                pins.forEach(Pin::close);
-                unclosedFiles.addAll(files);
-                files.clear();
-                closeUnpinnedFiles();
-            }
+            closeFiles(Set.copyOf(files));
         }
         if (manifest == null) {
             deleteUncommitted();
+        }
+    }
+
+    private void closeFiles(Set<StoredFile> some) {
+        synchronized (readLock) {
+            closed = true;
+            pins.forEach(Pin::close);
+            unclosedFiles.addAll(some);
+            files.removeAll(some);
+            closeUnpinnedFiles();
         }
     }
 

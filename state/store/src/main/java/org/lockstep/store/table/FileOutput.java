@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.files.FileCreation;
 
 /** Writes a new file from start to end. It fsyncs in small steps, so that the disk's queue stays short. */
 @NullMarked
@@ -25,8 +26,14 @@ final class FileOutput implements AutoCloseable {
         this.path = path;
         this.pacing = pacing;
         // No manifest lists a file with a new number, so one that exists is left over from a crash.
-        this.channel = FileChannel.open(
-                path, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+        this.channel = FileCreation.retry(
+                path,
+                () -> FileChannel.open(
+                        path,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE));
     }
 
     long size() {
@@ -64,12 +71,18 @@ final class FileOutput implements AutoCloseable {
         }
     }
 
-    /** Makes the content durable, but not the file's name. */
-    void finish() throws IOException {
+    /**
+     * Makes the content durable, but not the file's name.
+     *
+     * @return the content, from which the file can be restored if another program has deleted it meanwhile
+     */
+    Mapping finish() throws IOException {
         flush();
         channel.force(true);
+        Mapping content = new Mapping(channel, size);
         channel.close();
         finished = true;
+        return content;
     }
 
     /** Deletes the file unless it is finished. */

@@ -53,11 +53,12 @@ public final class Mapping implements AutoCloseable {
         }
     }
 
-    /** Maps as much of the first {@code bytes} as one buffer can hold. */
+    /** Maps as much of a file as one buffer can hold. It must have this size. */
     Mapping(Path path, long bytes) {
+        FileInput.requireSize(path, bytes);
         boolean interrupted = Thread.interrupted(); // it would close the channel
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            buffer = channel.map(FileChannel.MapMode.READ_ONLY, 0, Math.min(bytes, Integer.MAX_VALUE));
+            buffer = map(channel, bytes);
         } catch (IOException e) {
             throw FileInput.cannotOpen(path, e);
         } finally {
@@ -65,6 +66,15 @@ public final class Mapping implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    /** The same for an open file, which need not have a name any more. */
+    Mapping(FileChannel channel, long bytes) throws IOException {
+        buffer = map(channel, bytes);
+    }
+
+    private static MappedByteBuffer map(FileChannel channel, long bytes) throws IOException {
+        return channel.map(FileChannel.MapMode.READ_ONLY, 0, Math.min(bytes, Integer.MAX_VALUE));
     }
 
     /** Makes a cache miss read only its own page, instead of up to megabytes around it. */

@@ -31,10 +31,13 @@ public final class Table implements StoredFile {
 
     /** @throws DataDirectoryException if the file is missing, or its size or index is wrong */
     public Table(Path path, Id id) {
+        this(path, id, new Mapping(path, id.bytes()));
+    }
+
+    Table(Path path, Id id, Mapping mapping) {
         this.path = path;
         this.id = id;
-        FileInput.requireSize(path, id.bytes());
-        mapping = new Mapping(path, id.bytes());
+        this.mapping = mapping;
         try {
             index = TableIndex.decode(readIndex());
         } catch (RuntimeException e) {

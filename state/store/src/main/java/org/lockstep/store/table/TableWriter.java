@@ -163,8 +163,9 @@ public final class TableWriter implements AutoCloseable {
                         filter)
                 .encode();
         out.write(index, 0, index.length);
-        out.finish();
-        return new Table(path, new Table.Id(number, out.size(), index.length, Checksums.of(index)));
+        Mapping mapping = out.finish();
+        Table.Id id = new Table.Id(number, out.size(), index.length, Checksums.of(index));
+        return new Table(path, id, mapping);
     }
 
     @Override

@@ -34,7 +34,7 @@ public final class ValueFile implements StoredFile {
     /** At least the total length of the values. Exact once {@link #entries} has been called. */
     private volatile long dataBytes;
 
-    /** Created when it is first needed. */
+    /** Null until a file that a manifest lists is first needed. */
     private @Nullable Mapping mapping;
 
     /** An entry, which is in use if the record of {@code key} refers to {@code id}. */
@@ -42,6 +42,11 @@ public final class ValueFile implements StoredFile {
 
     /** @param checksum CRC32C of the whole file */
     public ValueFile(Path path, long number, long bytes, int checksum) {
+        this(path, number, bytes, checksum, null);
+    }
+
+    ValueFile(Path path, long number, long bytes, int checksum, @Nullable Mapping mapping) {
+        this.mapping = mapping;
         this.path = path;
         this.number = number;
         this.bytes = bytes;
@@ -122,7 +127,6 @@ public final class ValueFile implements StoredFile {
 
     private synchronized Mapping mapping() {
         if (mapping == null) {
-            FileInput.requireSize(path, bytes);
             mapping = new Mapping(path, bytes);
         }
         return mapping;

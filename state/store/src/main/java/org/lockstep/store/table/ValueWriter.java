@@ -48,8 +48,8 @@ public final class ValueWriter implements AutoCloseable {
 
     /** Completes and fsyncs the file. */
     public ValueFile finish() throws IOException {
-        out.finish();
-        return new ValueFile(path, number, out.size(), (int) checksum.getValue());
+        Mapping mapping = out.finish();
+        return new ValueFile(path, number, out.size(), (int) checksum.getValue(), mapping);
     }
 
     @Override
