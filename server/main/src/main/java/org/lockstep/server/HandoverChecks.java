@@ -41,6 +41,7 @@ final class HandoverChecks {
     static void checkConfiguration(ServerConfig config) throws ConfigException, HandoverException {
         if (DataDirectory.exists(config.dataDir())) {
             DirectoryFormat.refuseOthers(config.dataDir());
+            refuseDeletedFiles(config.dataDir());
             try {
                 DirectoryFormat.read(config.dataDir().resolve(DirectoryFormat.NAME));
                 Optional<String> refusal = new LeftoverZooKeeperFiles(config).refusal();
@@ -61,6 +62,15 @@ final class HandoverChecks {
             }
         } finally {
             closer.closeAll(e -> LOG.debug("Cannot release the credentials that were checked", e));
+        }
+    }
+
+    /** FORMAT stands for the whole directory. The old process restores any other file when it hands over. */
+    private static void refuseDeletedFiles(Path dataDir) throws HandoverException {
+        Path format = dataDir.resolve(DirectoryFormat.NAME).resolve("FORMAT");
+        if (Files.notExists(format)) {
+            throw HandoverException.failed(format + " was deleted or moved. A running server restores its files: wait"
+                    + " until its log says so, and then try again (docs/troubleshooting.md#files-were-deleted)");
         }
     }
 
@@ -107,6 +117,7 @@ final class HandoverChecks {
             throw HandoverException.failed("the running server has its log in " + offer.dataLogDir() + ", not in "
                     + config.dataLogDir() + "; correct dataLogDir, or stop the server to move its log");
         }
+        refuseDeletedFiles(config.dataDir());
         long limit = FileReserve.limit();
         if (offer.connectionCount() > limit - FileReserve.size(limit)) {
             throw HandoverException.failed("the new process may open " + limit + " files, too few for "
