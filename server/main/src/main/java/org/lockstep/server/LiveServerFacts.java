@@ -55,6 +55,7 @@ final class LiveServerFacts implements ServerFacts {
     private final PeerPort peers;
     private final MetricRegistry metrics;
     private final Supplier<ClientPorts> ports;
+    private final boolean replacesQuarantinedDisk;
     private final long startedNanos = System.nanoTime();
 
     LiveServerFacts(Supplier<ServerConfig> config, DataDirectory directory, DiskRoom room, StateStore storedState,
@@ -70,6 +71,7 @@ final class LiveServerFacts implements ServerFacts {
         this.peers = peers;
         this.metrics = metrics;
         this.ports = ports;
+        this.replacesQuarantinedDisk = room.sizes().setAsideCount() > 0 && directory.isReplacement();
     }
 
     @Override
@@ -84,10 +86,20 @@ final class LiveServerFacts implements ServerFacts {
 
     @Override
     public RoleReport role() {
-        RoleReport report = peers.explain(backend.role().get());
+        RoleReport report = withQuarantineAdvice(peers.explain(backend.role().get()));
         // The membership keeps clients away from data that may be a copy of a running server's.
         return !report.ready() || desk.isServing() ? report : new RoleReport(Role.STARTING.label(),
                 "its data comes from a server with another id, and the other voters have not joined it yet", "Start the other voters.", false);
+    }
+
+    /** The core sees only an empty disk, and does not know that the data is still beside it. */
+    private RoleReport withQuarantineAdvice(RoleReport report) {
+        if (!replacesQuarantinedDisk || !report.role().equals(Role.STARTING.label()) || state.lastZxid() != 0) {
+            return report;
+        }
+        String advice = report.nextStep() + " This server has quarantined its data. If all servers have, stop them and run zkServer.sh "
+                + "recover (docs/recovery.md).";
+        return new RoleReport(report.role(), report.cause(), advice.strip(), report.ready(), report.wantsClients());
     }
 
     @Override

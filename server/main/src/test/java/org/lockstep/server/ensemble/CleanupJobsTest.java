@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.ServerRecovery;
+import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.serving.TestClient;
 import org.lockstep.zkfiles.recovery.Findings;
@@ -163,6 +164,9 @@ class CleanupJobsTest {
         ALL.forEach(ensemble::stop);
         shell("rm */lockstep-3/tail.keep.* server2/lockstep-3/FORMAT\n" + BY_NAME);
         ensemble.startAll();
+        ensemble.await(
+                "the advice that status shows names recover",
+                () -> RoleText.field(ensemble.word(1, "srvr"), "Next step: ").contains("zkServer.sh recover"));
         ALL.forEach(ensemble::stop);
 
         UUID recovered = null;
