@@ -24,7 +24,11 @@ public final class ChildWalk {
     private int generation;
     private Entry next;
     private Entry firstOfOlder;
+    private String lastInBase;
+    /** Where the base wants to go on. Without it, the walk goes on after {@link #lastInBase}. */
     private String nextInBase;
+    /** Whether {@link #lastInBase} was dropped, because it is the child that the caller has entered. */
+    private boolean isAtEnteredChild;
     private boolean interrupted;
     private boolean turnIsOver;
 
@@ -33,10 +37,25 @@ public final class ChildWalk {
         takeUp(path);
     }
 
-    /** Lets go of the path until {@link #takeUp}: the paths of all levels of a deep tree would not fit in the heap. */
-    void setAside() {
+    /**
+     * Lets go of the path until {@link #takeUp}: the paths of all levels of a deep tree would not fit in the heap. Nor would a long
+     * name for each level, so if the walk has just passed {@code enteredChild}, it keeps no position until {@link #returnFrom}.
+     */
+    void setAside(String enteredChild) {
         path = null;
         prefix = null;
+        nextInBase = null;
+        isAtEnteredChild = enteredChild.equals(lastInBase);
+        if (isAtEnteredChild) {
+            lastInBase = null;
+        }
+    }
+
+    void returnFrom(String enteredChild) {
+        if (isAtEnteredChild) {
+            lastInBase = enteredChild;
+            isAtEnteredChild = false;
+        }
     }
 
     boolean isSetAside() {
@@ -64,7 +83,13 @@ public final class ChildWalk {
 
     /** Whether an unfinished walk has handed out this child, which has been there from its beginning until now. */
     boolean hasPassed(String name) {
-        return touched.contains(name) || nextInBase != null && overlay.base().compareNames(name, nextInBase) < 0;
+        return hasPassed(name, null);
+    }
+
+    /** The same, for a caller that may be between {@link #setAside} and {@link #returnFrom} for {@code enteredChild}. */
+    boolean hasPassed(String name, String enteredChild) {
+        String last = isAtEnteredChild ? enteredChild : lastInBase;
+        return touched.contains(name) || last != null && overlay.base().compareNames(name, last) <= 0;
     }
 
     /** This child is not to be handed out, and counts as {@linkplain #hasPassed passed}. */
@@ -72,9 +97,9 @@ public final class ChildWalk {
         touched.add(name);
     }
 
-    /** The length of the name at which the walk goes on. */
+    /** The length of the names that tell where the walk goes on. */
     int positionLength() {
-        return nextInBase == null ? 0 : nextInBase.length();
+        return (lastInBase == null ? 0 : lastInBase.length()) + (nextInBase == null ? 0 : nextInBase.length());
     }
 
     /** A guess of the heap this takes. */
@@ -119,10 +144,11 @@ public final class ChildWalk {
     private boolean goOnInBase(Turn turn, Consumer<String> visitor) {
         do {
             turnIsOver = false;
-            nextInBase = overlay.base().someChildren(path, nextInBase, name -> {
-                if (!touched.contains(name) && !(interrupted && hasVanished(name))) {
+            nextInBase = overlay.base().someChildren(path, nextInBase == null ? lastInBase : nextInBase, name -> {
+                if (!name.equals(lastInBase) && !touched.contains(name) && !(interrupted && hasVanished(name))) {
                     visitor.accept(name);
                 }
+                lastInBase = name;
                 turnIsOver = turn.isOver(stepsOf(name));
                 return !turnIsOver;
             });

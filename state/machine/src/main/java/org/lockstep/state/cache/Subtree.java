@@ -8,14 +8,16 @@ import org.lockstep.state.Turn;
 import org.lockstep.wire.Paths;
 
 /**
- * Walks over a node and all below it, depth first and in turns. The heap holds one path, and a batch of names for each level of it,
- * so the tree may be much larger than the heap. Not thread-safe.
+ * Walks over a node and all below it, depth first and in turns. The heap holds one path, and a batch of names for the upper levels
+ * of it, so the tree may be much larger than the heap. Not thread-safe.
  *
  * <p>If the tree changes between turns, {@link #hasVisited} tells which changes the walk will not see.
  */
 public final class Subtree {
     /** A few dozen names. Without batches, each child with children would cost a seek to resume its parent's listing. */
     public static final long SMALL_BATCH_BYTES = 4 << 10;
+    /** Once all levels together hold so many full batches, a batch has one name, and a level keeps none while the walk is below it. */
+    private static final int FULL_BATCHES_MAX = 256;
 
     /** A node whose children are being listed. */
     private static final class Level {
@@ -98,7 +100,7 @@ public final class Subtree {
     }
 
     private boolean isFull(Level level) {
-        return level.batchBytes >= batchBytesMax;
+        return level.batchBytes >= batchBytesMax || level.batchBytes > 0 && bytes / FULL_BATCHES_MAX >= batchBytesMax;
     }
 
     private void visit(Level level, String name, Turn turn) {
@@ -119,7 +121,9 @@ public final class Subtree {
         String name = level.batch.remove(level.batch.size() - 1);
         chargeBatch(level, -ChildNames.costBytes(name));
         if (level.children != null) {
-            level.children.setAside();
+            int positionBefore = level.children.positionLength();
+            level.children.setAside(name);
+            chargeListing(level, level.children.positionLength() - positionBefore);
         }
         path = path + '/' + name;
         levels.add(new Level(overlay, path));
@@ -127,6 +131,12 @@ public final class Subtree {
 
     private void ascend() {
         levels.remove(levels.size() - 1);
+        Level level = levels.isEmpty() ? null : lastLevel();
+        if (level != null && level.children != null) {
+            int positionBefore = level.children.positionLength();
+            level.children.returnFrom(Paths.nameOf(path));
+            chargeListing(level, level.children.positionLength() - positionBefore);
+        }
         path = Paths.parentOf(path);
     }
 
@@ -154,13 +164,12 @@ public final class Subtree {
         if (changed.length() == level.pathLength) {
             return true;
         }
-        int slash = changed.indexOf('/', level.pathLength + 1);
-        boolean isChild = slash < 0;
-        String name = changed.substring(level.pathLength + 1, isChild ? changed.length() : slash);
+        String name = childOnTheWay(level, changed);
+        boolean isChild = changed.length() == level.pathLength + 1 + name.length();
         if (level.batch.contains(name)) {
             return isChild;
         }
-        if (level.children == null || level.children.hasPassed(name)) {
+        if (level.children == null || level.children.hasPassed(name, level == lastLevel() ? null : childOnTheWay(level, path))) {
             return true;
         }
         boolean skips = isChild && !hadChildren;
@@ -169,6 +178,11 @@ public final class Subtree {
             chargeListing(level, ChildNames.costBytes(name));
         }
         return skips;
+    }
+
+    private static String childOnTheWay(Level level, String descendant) {
+        int slash = descendant.indexOf('/', level.pathLength + 1);
+        return descendant.substring(level.pathLength + 1, slash < 0 ? descendant.length() : slash);
     }
 
     /** The deepest level whose node is {@code changed} or an ancestor of it. */
