@@ -92,12 +92,8 @@ class ListenerRestartTest {
     }
 
     @Test
-    void theLastReleaseHandsItsClientsOverAndTakesThemBack() throws Exception {
-        Release old = Release.latest();
-        takeOverFrom(old, 6);
-        assertEquals(KEPT, server.finish(server.takeOver(old::install)));
-        assertEquals(KEPT, server.finish(server.takeOver()));
-        assertKeptAndNothingRepeats();
+    void theLastReleaseHandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
+        handOverBothWaysAndActivate(Release.latest(), 6);
     }
 
     @Tag("release")
@@ -115,12 +111,12 @@ class ListenerRestartTest {
     private void handOverBothWaysAndActivate(Release old, int oldLevel) throws Exception {
         takeOverFrom(old, oldLevel);
         assertEquals(KEPT, server.finish(server.takeOver(old::install)));
-        assertEquals(KEPT, server.finish(server.takeOver(options -> options.set("featureLevel", "6"))));
-        Await.until("the new level", () -> server.current().log().contains("Feature level 6 is active"));
+        assertEquals(KEPT, server.finish(server.takeOver(options -> options.set("featureLevel", "7"))));
+        Await.until("the new level", () -> server.current().log().contains("Feature level 7 is active"));
         assertKeptAndNothingRepeats();
 
         String refusal = server.takeOver(old::install).awaitStatus();
-        assertTrue(refusal.contains("lockstep-8 was written by another version"), refusal);
+        assertTrue(refusal.contains("lockstep-9 was written by another version"), refusal);
         workerComesAndGoes();
         assertEquals(2, connections.get());
     }

@@ -91,6 +91,24 @@ public final class FixedLog {
         log.changeMembership(MembershipChange.Kind.RECONFIG, 3);
     }
 
+    /** Applies to an empty state the entry whose result feature level 7 changes, first at level 6. */
+    static void applyLevel7(StateMachine machine, GoldenFile results) throws MalformedRecordException {
+        FixedLog log = new FixedLog(machine, results);
+        machine.useOptions(6, OPTIONS);
+        log.apply("create session", OpCode.CREATE_SESSION, out -> owner(out, 10_000));
+        log.create("create quota parent", "/q", PERSISTENT);
+        for (int depth = 0; depth < 35; depth++) {
+            String path = "/q/" + "n".repeat(1_000_000) + "/n".repeat(depth);
+            byte[] body = node(new JuteWriter(), path, PERSISTENT).toByteArray();
+            byte[] entry = log.batchOf(OpCode.CREATE, body);
+            machine.apply(log.timeMillis, commandOf(entry), log.reply); // too long to record
+        }
+        log.create("create quota node", "/zookeeper/quota/q", PERSISTENT);
+        log.create("create quota stats at level 6", "/zookeeper/quota/q/zookeeper_stats", PERSISTENT);
+        machine.useOptions(7, OPTIONS);
+        log.create("create quota stats at level 7", "/zookeeper/quota/q/zookeeper_stats", PERSISTENT);
+    }
+
     /** Applies to an empty state the entries that feature level 6 adds. */
     static void applyLevel6(StateMachine machine, GoldenFile results) throws MalformedRecordException {
         FixedLog log = new FixedLog(machine, results);

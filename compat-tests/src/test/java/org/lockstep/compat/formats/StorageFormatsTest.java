@@ -225,6 +225,16 @@ class StorageFormatsTest {
     }
 
     @Test
+    void resultsOfFeatureLevel7() throws Exception {
+        GoldenFile results = GoldenFile.of("log-entries", 7);
+        try (DataDirectory directory = Samples.newDirectory(dataDir);
+                StateStore state = StateStore.open(directory, STORAGE, new MetricRegistry())) {
+            FixedLog.applyLevel7(new StateMachine(state, StateOptions.DEFAULTS), results);
+        }
+        results.verify();
+    }
+
+    @Test
     void resultsOfKeeperExtensions() throws Exception {
         GoldenFile results = GoldenFile.of("keeper-log-entries", 3);
         try (DataDirectory directory = Samples.newDirectory(dataDir);

@@ -163,8 +163,7 @@ class EnsembleUpgradeTest {
 
     @Test
     void aRollingUpgradeFromTheLastReleaseAndTheWayBackLoseNothing() throws Exception {
-        upgradeAndGoBack(Release.latest(), LEVEL_MAX);
-        assertNothingLost();
+        upgradeGoBackAndActivate(Release.latest(), 6);
     }
 
     @Tag("release")
@@ -179,7 +178,7 @@ class EnsembleUpgradeTest {
         upgradeGoBackAndActivate(Release.lastOfLevel4(), 4);
     }
 
-    private void upgradeAndGoBack(Release release, int oldLevel) throws Exception {
+    private void upgradeGoBackAndActivate(Release release, int oldLevel) throws Exception {
         start(release);
         awaitFeatureLevel(oldLevel);
         startClients();
@@ -191,10 +190,7 @@ class EnsembleUpgradeTest {
         for (ServerProcess server : ensemble.servers()) {
             assertEquals(oldLevel, FeatureLevelMark.read(server.dataDir()), "activated too early");
         }
-    }
 
-    private void upgradeGoBackAndActivate(Release release, int oldLevel) throws Exception {
-        upgradeAndGoBack(release, oldLevel);
         options.get(0).set("featureLevel", Integer.toString(LEVEL_MAX));
         replace(0, Stop.CLEAN, Build.NEW);
         awaitFeatureLevel(LEVEL_MAX);

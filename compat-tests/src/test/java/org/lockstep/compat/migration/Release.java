@@ -117,7 +117,7 @@ public record Release(String commit, Path home) {
         install(options);
         server.launch();
         assertEquals(EXIT_DATA_DIRECTORY, server.awaitExit(ServerProcess.PATIENCE), server.logTail());
-        assertTrue(server.logTail().matches("(?s).*lockstep-[4-8] was written by another version.*"), server.logTail());
+        assertTrue(server.logTail().matches("(?s).*lockstep-[4-9] was written by another version.*"), server.logTail());
         assertEquals(before, contents(server.dataDir()));
     }
 

@@ -18,11 +18,12 @@ import org.lockstep.ensemble.core.ViewRecord;
  * settings of feature level 3. Version 5 adds the views of feature level 4, the promise after an orderly stop, and what
  * concerns slow disks. Version 6 adds the views of feature level 5, histories, the extent in a promise, and obstacles.
  * Version 7 adds the views of feature level 6, and the standby reasons for a low disk and a relapse.
+ * Version 8 adds the views of feature level 7.
  */
 @NullMarked
 public final class ProtocolVersions {
     public static final int OLDEST = 2;
-    public static final int NEWEST = 7;
+    public static final int NEWEST = 8;
 
     private static final int WITH_SETTINGS = 3;
     private static final int WITH_CLOCKS = 4;
@@ -30,11 +31,15 @@ public final class ProtocolVersions {
     private static final int WITH_SESSION_PROGRESS = 5;
     private static final int WITH_HISTORIES = 6;
     private static final int WITH_SESSION_STEPS = 7;
+    private static final int WITH_LARGE_QUOTAS = 8;
 
     private ProtocolVersions() {}
 
     /** The oldest version in which a server can take part in an ensemble at this feature level. */
     public static int neededAt(int featureLevel) {
+        if (featureLevel >= SharedSettings.LEVEL_LARGE_QUOTAS) {
+            return WITH_LARGE_QUOTAS;
+        }
         if (featureLevel >= SharedSettings.LEVEL_SESSION_STEPS) {
             return WITH_SESSION_STEPS;
         }
@@ -58,6 +63,9 @@ public final class ProtocolVersions {
         ViewRecord view = newestView(message);
         if (view != null && neededAt(view.featureLevel()) > version) {
             return null;
+        }
+        if (version >= WITH_SESSION_STEPS) {
+            return message;
         }
         if (message instanceof Message.Lag lag) {
             Map<Integer, StandbyReason> reasons = new TreeMap<>(lag.reasons());

@@ -43,8 +43,11 @@ public record SharedSettings(
     /** The first level at which a large session can lose its ephemerals in several log entries. */
     public static final int LEVEL_SESSION_STEPS = 6;
 
+    /** The first level at which a subtree of any size can get a quota. */
+    public static final int LEVEL_LARGE_QUOTAS = 7;
+
     /** The highest level that this build supports. */
-    public static final int LEVEL_MAX = 6;
+    public static final int LEVEL_MAX = 7;
 
     public static final int DEFAULT_JOURNAL_BYTES = 8 << 20;
 

@@ -12,8 +12,9 @@ import org.lockstep.ensemble.core.SharedSettings;
 
 /** Most seeds test this build, and most of the others an upgrade that users make. */
 class LevelPlanTest {
+    /** As many as the whole server's simulator runs. */
     private static final List<LevelPlan> PLANS =
-            LongStream.rangeClosed(1, 200).mapToObj(LevelPlan::ofSeed).toList();
+            LongStream.rangeClosed(1, 290).mapToObj(LevelPlan::ofSeed).toList();
 
     @Test
     void theListOfReleasesStartsWithThisBuildAndHasNoGap() {

@@ -3,6 +3,7 @@ package org.lockstep.frontend;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.metrics.LogLimiter;
 import org.lockstep.state.tree.QuotaExcess;
+import org.lockstep.state.tree.Quotas;
 import org.lockstep.wire.ClientText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,10 @@ final class QuotaLog {
         if (line != null) {
             LOG.warn(ClientText.inOneLine(line));
         }
+    }
+
+    static void noteCountedInPart() {
+        LOG.warn("A quota from the live migration was counted only in part: {}", Quotas.COUNTED_IN_PART);
     }
 
     /** The line for the log; null while it is too soon for another one. */

@@ -60,7 +60,7 @@ final class Replies {
             return;
         }
         holdUntilDurable(write, reply);
-        logRefusals(connection, reply);
+        logRefusals(write, reply);
         send(write, reply.zxid, reply.err, reply.body);
         if (!write.type().isQuick(write.length()) || slow.hasWaited(write.receivedNanos(), clock.nanos())) {
             slow.answered(
@@ -91,7 +91,8 @@ final class Replies {
         }
     }
 
-    private void logRefusals(Connection connection, Reply reply) {
+    private void logRefusals(Request write, Reply reply) {
+        Connection connection = write.connection;
         if (reply.err == ErrorCode.NOT_READ_ONLY) {
             connection.logRefusal(
                     Refusal.READ_ONLY,
@@ -100,7 +101,9 @@ final class Replies {
         if (reply.removalTooLarge) {
             connection.logRefusal(Refusal.REQUEST_LIMIT, RemovalBudget.REFUSAL);
         }
-        if (reply.quotaTooLarge) {
+        if (reply.quotaTooLarge && write.opcode() == OpCode.MIGRATE) {
+            QuotaLog.noteCountedInPart();
+        } else if (reply.quotaTooLarge) {
             connection.logRefusal(Refusal.REQUEST_LIMIT, Quotas.TOO_LARGE);
         }
         if (reply.quotaExcess != null) {

@@ -58,9 +58,9 @@ final class SimSettings {
         follow(LevelPlan.ofSeed(seed).atLeast(SharedSettings.LEVEL_REPLICATED).withoutUpgrade());
     }
 
-    /** Makes a script stay in the middle of an upgrade. */
+    /** Makes a script stay in the middle of an upgrade from the last release that treats sick servers differently. */
     void keepLastReleaseOn(IntPredicate isOld) {
-        follow(LevelPlan.upgradeFrom(1));
+        follow(new LevelPlan(LevelPlan.at(SharedSettings.LEVEL_HISTORIES).start(), true));
         IntStream.rangeClosed(1, config.servers()).filter(isOld.negate()).forEach(rollout::switchRelease);
     }
 

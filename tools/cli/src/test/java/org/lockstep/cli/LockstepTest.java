@@ -217,9 +217,9 @@ class LockstepTest {
 
     @Test
     void anImportRefusesAnUnknownFeatureLevel() {
-        Result result = run("import", "--feature-level", "7", directory.toString());
+        Result result = run("import", "--feature-level", "8", directory.toString());
         assertEquals(2, result.code(), result.out());
-        assertTrue(result.err().contains("is not a number from 1 to 6"), result.err());
+        assertTrue(result.err().contains("is not a number from 1 to 7"), result.err());
     }
 
     @Test

@@ -52,7 +52,8 @@ class NewerFormatsTest {
             write("/first");
             three.stop(3);
 
-            assertRefused("FORMAT", "format 9", file -> Files.writeString(file, "lockstep data directory, format 9\n"));
+            assertRefused(
+                    "FORMAT", "format 99", file -> Files.writeString(file, "lockstep data directory, format 99\n"));
             assertRefused(
                     "log.mdb", "format 9", record("records", "member.view", value -> value.put(CRC_BYTES, NEWER)));
             assertRefused("log.mdb", "format 9", NewerFormatsTest::rewriteFirstSlot);

@@ -21,7 +21,7 @@ public final class Reply {
     public QuotaExcess quotaExcess;
     /** Whether the command has failed because its removals exceed the {@link RemovalBudget}. */
     public boolean removalTooLarge;
-    /** Whether the command has failed because the subtree of a new quota is too large. */
+    /** Whether the subtree of a new quota was too large to count. That fails the command, unless it is a live migration's. */
     public boolean quotaTooLarge;
     /** Whether the command wrote to one of the {@link BarrierPaths}, or tried to. */
     public boolean needsBarrier;

@@ -12,16 +12,23 @@ import org.lockstep.wire.ErrorCode;
  * thread-safe.
  */
 public final class Quotas {
+    /** The first feature level at which a subtree of any size is counted. */
+    private static final int UNLIMITED_LEVEL = 7;
     /**
-     * A client's new quota is refused if the znodes with children, and the top one, cost more than this together. That decides the
-     * result of a log entry, so only a new feature level can change it. The sum does not depend on the order of the walk.
+     * Below that level, the count stops once the znodes with children, and the top one, cost more than this together. A client's
+     * quota is then refused, as in older releases that apply the same log. The sum does not depend on the order of the walk.
      */
     private static final long PARENT_BYTES_MAX = 32 << 20;
     private static final int PARENT_COST_BYTES = 100;
-    /** For the log. */
-    public static final String TOO_LARGE = "the subtree of a new quota has too many znodes with children: at " + PARENT_COST_BYTES
-            + " bytes plus its path for each, they exceed " + (PARENT_BYTES_MAX >> 20) + " MiB. The quota is not in force; "
-            + "remove it with delquota, and set quotas on smaller subtrees";
+    private static final String LIMIT = "the subtree of a new quota has too many znodes with children: at " + PARENT_COST_BYTES
+            + " bytes plus its path for each, they exceed " + (PARENT_BYTES_MAX >> 20) + " MiB. Feature level " + UNLIMITED_LEVEL
+            + " lifts this limit. ";
+    /** For the log, after a client's request. */
+    public static final String TOO_LARGE = LIMIT
+            + "The quota is not in force; remove it with delquota, and set it again at that level or on smaller subtrees";
+    /** For the log, after a live migration's request, which cannot be refused. */
+    public static final String COUNTED_IN_PART = LIMIT
+            + "The quota's statistics are too low; after the takeover, remove it with delquota, and set it again at that level";
 
     private final NodeStore store;
     private final OptionsInForce options;
@@ -90,7 +97,7 @@ public final class Quotas {
 
     /**
      * For a node that is about to be created: when it is the statistics node of a quota, measures what that is to hold.
-     * BADARGUMENTS when there are too many nodes for it. After {@link Turn#UNFINISHED} it is to be called again.
+     * BADARGUMENTS when there are too many nodes for the feature level. After {@link Turn#UNFINISHED} it is to be called again.
      */
     public int measure(String path, Turn turn) {
         if (measuring == null && !beginMeasuring(path)) {
@@ -100,15 +107,19 @@ public final class Quotas {
             return Turn.UNFINISHED;
         }
         measuring = null;
-        wasTooLarge = isTooLarge();
-        return wasTooLarge ? ErrorCode.BAD_ARGUMENTS : ErrorCode.OK;
+        wasTooLarge |= isTooLarge();
+        return isTooLarge() ? ErrorCode.BAD_ARGUMENTS : ErrorCode.OK;
     }
 
     private boolean isTooLarge() {
-        return parentBytes > PARENT_BYTES_MAX;
+        return isLimited() && parentBytes > PARENT_BYTES_MAX;
     }
 
-    /** Whether {@link #measure} has refused a quota since the last call. */
+    private boolean isLimited() {
+        return options.featureLevel() < UNLIMITED_LEVEL;
+    }
+
+    /** Whether {@link #measure} has found a subtree too large since the last call. */
     public boolean takeTooLarge() {
         boolean taken = wasTooLarge;
         wasTooLarge = false;
@@ -122,8 +133,9 @@ public final class Quotas {
         Node top = quotaPath == null ? null : store.overlay.peek(quotaPath);
         if (top != null) {
             parentBytes = 0;
-            // Whole levels are listed at once, so that the limit also bounds the heap, whatever shape the tree has.
-            measuring = new Subtree(store.overlay, quotaPath, Long.MAX_VALUE, (found, node) -> {
+            // A live migration keeps a count that has stopped early. It must stop where older releases do, which list whole levels.
+            long batchBytes = isLimited() ? Long.MAX_VALUE : Subtree.SMALL_BATCH_BYTES;
+            measuring = new Subtree(store.overlay, quotaPath, batchBytes, (found, node) -> {
                 measured.add(1, node.dataLength());
                 if (node.childCount > 0 || found.equals(quotaPath)) {
                     parentBytes += PARENT_COST_BYTES + found.length();
@@ -137,7 +149,6 @@ public final class Quotas {
     /** {@code entry} is new: when it is a statistics node, fills it with what was {@linkplain #measure measured}. */
     public void created(Entry entry) {
         if (measured != null) {
-            wasTooLarge = false; // a live migration cannot refuse, and keeps what was counted
             if (entry.path.startsWith(NodeStore.quotaPathOf(entry.path, NodeStore.STATS_NAME) + "/")) {
                 measured.add(1, entry.node().dataLength());
             }

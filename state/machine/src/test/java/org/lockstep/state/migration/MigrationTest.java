@@ -125,10 +125,11 @@ class MigrationTest {
         assertEquals(ErrorCode.NO_NODE, rig.exists("/a/mine"));
     }
 
-    /** The statistics lack the leaves, but a server of 0.7.0 that applies the same log must come to the same znode. */
+    /** At level 6 the statistics lack the leaves, because a server of 0.7.0 that applies the same log must come to the same znode. */
     @Test
-    void aQuotaOnATooLargeSubtreeIsCountedAsInEarlierReleases() {
+    void aQuotaOnATooLargeSubtreeIsCountedInFullOnlyFromLevel7() {
         copy();
+        rig.machine.useOptions(6, StateOptions.DEFAULTS);
         long zxid = ZXID;
         for (int i = 0; i < 36; i++) {
             String parent = "/a/" + "n".repeat(1_000_000) + i;
@@ -136,8 +137,14 @@ class MigrationTest {
         }
         String stats = "/zookeeper/quota/a/zookeeper_stats";
         send(requests.apply(EPOCH, List.of(create(++zxid, "/zookeeper/quota/a", -1), create(++zxid, stats, -1))));
-        assertFalse(rig.reply.quotaTooLarge);
+        assertTrue(rig.reply.quotaTooLarge);
         assertEquals("count=38,bytes=114", rig.data(stats));
+
+        rig.machine.useOptions(7, StateOptions.DEFAULTS);
+        byte[] delete = transaction(++zxid, OpCode.DELETE, out -> out.writeString(stats));
+        send(requests.apply(EPOCH, List.of(delete, create(++zxid, stats, -1))));
+        assertFalse(rig.reply.quotaTooLarge);
+        assertEquals("count=74,bytes=222", rig.data(stats));
     }
 
     @Test
