@@ -71,7 +71,7 @@ public enum Setting {
     MAX_IDENTITIES(CLIENTS, "maxIdentities", number(1, 1000), "64", AT_ONCE,
         "Maximum identities per connection, including its address. They may total 256 bytes times this number"),
     MAX_ACL_ENTRIES(CLIENTS, "maxAclEntries", number(1, Integer.MAX_VALUE), "100000", RESTART,
-        "Maximum entries per ACL, after expanding `auth` entries. An expansion also fails if it exceeds both 16 KiB and four"
+        "Maximum entries per ACL, after expanding `auth` entries. An expansion also fails if it exceeds 16 KiB plus four"
             + " times the request size"),
     LEAVE_OUT_REQUESTS(CLIENTS, "leaveOutRequests", text("comma-separated"), "–", RESTART,
         "[Poison requests](operations.md#poison-requests) to skip, as named in the log. Must match on all servers"),

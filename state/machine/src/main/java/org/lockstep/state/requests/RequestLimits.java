@@ -276,8 +276,13 @@ public final class RequestLimits {
     }
 
     private int acl() throws MalformedRecordException {
-        return aclFits(record.acl()) ? ErrorCode.OK : refuse(ErrorCode.INVALID_ACL,
-                "its ACL expands to too many entries; use fewer, or raise maxAclEntries");
+        if (aclFits(record.acl())) {
+            return ErrorCode.OK;
+        }
+        return refuse(ErrorCode.INVALID_ACL, authBytes > authBytesMax
+                ? "its auth entries stand for more than " + authBytesMax + " bytes of identities; use fewer auth entries in one "
+                        + "request, or name the identities in the ACL"
+                : "its ACL expands to too many entries; use fewer, or raise maxAclEntries");
     }
 
     /** Steps over an ACL; false as soon as it is too long. */

@@ -62,6 +62,7 @@ class RequestLimitsTest {
         assertEquals(ErrorCode.INVALID_ACL, create(Identities.NONE, Collections.nCopies(ENTRIES_MAX + 1, other)));
         assertEquals(ErrorCode.OK, create(holding(50, 1), List.of(AUTH, AUTH)));
         assertEquals(ErrorCode.INVALID_ACL, create(holding(50, 1), List.of(AUTH, AUTH, other)));
+        assertTrue(limits.reason().contains("raise maxAclEntries"), limits.reason());
         byte[] set = Rig.body(out -> out.writeString("/n").writeAcls(Collections.nCopies(3, AUTH)).writeInt(-1));
         assertEquals(ErrorCode.INVALID_ACL, check(OpCode.SET_ACL, holding(50, 1), set));
         assertEquals(ErrorCode.OK, check(OpCode.SET_ACL, holding(30, 1), set));
@@ -156,6 +157,7 @@ class RequestLimitsTest {
     void whatAuthStandsForIsBoundedByTheSizeOfTheRequest() {
         assertEquals(ErrorCode.OK, create(holding(1, 15_000), List.of(AUTH)));
         assertEquals(ErrorCode.INVALID_ACL, create(holding(1, 15_000), List.of(AUTH, AUTH)), "30 kB out of 60 bytes");
+        assertTrue(limits.reason().contains("use fewer auth entries"), limits.reason());
         byte[] large = Rig.createBody("/n", "d".repeat(10_000), List.of(AUTH, AUTH), 0);
         assertEquals(ErrorCode.OK, check(OpCode.CREATE, holding(1, 15_000), large));
     }
