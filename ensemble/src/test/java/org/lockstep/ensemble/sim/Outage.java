@@ -18,7 +18,7 @@ final class Outage {
     private static final SimConfig.Load LIGHT_LOAD = new SimConfig.Load(100 * MILLI, 1, 50, 4);
 
     final Simulation simulation;
-    private final SimConfig config;
+    final Sickness sickness;
 
     Outage(long seed, int voters, FsyncPolicy policy, PlantedBug bug) {
         this(config(seed, voters, policy, bug));
@@ -29,8 +29,8 @@ final class Outage {
     }
 
     Outage(SimConfig config, Consumer<SimSettings> setUp) {
-        this.config = config;
         simulation = new Simulation(config);
+        sickness = new Sickness(simulation, config);
         setUp.accept(simulation.settings());
         simulation.begin();
         runFor(SECOND);
@@ -46,6 +46,25 @@ final class Outage {
                 .withStandby()
                 .withBug(bug)
                 .withLoad(LIGHT_LOAD);
+    }
+
+    /** With many clients, requests keep coming during a pause. */
+    static SimConfig manyClients(long seed, int voters) {
+        return SimConfig.sound(seed, voters, 0, FsyncPolicy.DURABLE)
+                .withStandby()
+                .withWindowBytes(8192)
+                .withLoad(new SimConfig.Load(voters * 150 * MILLI, 8, 50, 4));
+    }
+
+    /** At the default failure timeout, and with a view that is no longer new. */
+    static Outage withManyClients(long seed, int voters) {
+        Outage outage = new Outage(manyClients(seed, voters), settings -> settings.setFailureTimeout(SECOND));
+        outage.runFor(3 * SECOND);
+        return outage;
+    }
+
+    long views() {
+        return simulation.checker().views();
     }
 
     SimNode node(int serverId) {
@@ -66,7 +85,7 @@ final class Outage {
 
     /** Delays all messages to and from that server. */
     void moveAway(int serverId, long roundTripNanos) {
-        new Sickness(simulation, config).moveAway(serverId, roundTripNanos / 2, Long.MAX_VALUE);
+        sickness.moveAway(serverId, roundTripNanos / 2, Long.MAX_VALUE);
     }
 
     /** Moves that server to standby, where it stays because it is distant. */

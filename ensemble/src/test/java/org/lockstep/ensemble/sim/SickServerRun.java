@@ -6,7 +6,6 @@ import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.lockstep.fsync.FsyncPolicy;
 
 /**
  * One server is sick for two minutes, at the default failure timeout. The others must keep their clients, change the
@@ -14,7 +13,7 @@ import org.lockstep.fsync.FsyncPolicy;
  * fail, and otherwise after it has recovered.
  *
  * <p>The seed chooses the number of voters, the sick one, where the clients are, and whether a healthy server speaks
- * the last release's protocol.
+ * the protocol of 0.6.0, which has fewer standby reasons.
  */
 final class SickServerRun {
     private static final long SICK_NANOS = 120 * SECOND;
@@ -55,19 +54,14 @@ final class SickServerRun {
                 .boxed()
                 .toList();
         int old = seed % 4 < 2 ? 0 : healthy.get(random.nextInt(healthy.size()));
-        // Many clients, so that requests keep coming during a pause.
-        SimConfig config = SimConfig.sound(seed, voters, 0, FsyncPolicy.DURABLE)
-                .withStandby()
-                .withWindowBytes(8192)
-                .withLoad(new SimConfig.Load(voters * 150 * MILLI, 8, 50, 4));
-        outage = new Outage(config, settings -> {
+        outage = new Outage(Outage.manyClients(seed, voters), settings -> {
             settings.setFailureTimeout(SECOND);
-            settings.follow(LevelPlan.upgradeFrom(1));
+            settings.follow(LevelPlan.upgradeFrom(2));
             IntStream.rangeClosed(1, voters).filter(id -> id != old).forEach(settings.rollout()::switchRelease);
         });
         simulation = outage.simulation;
         outage.runFor(3 * SECOND); // until the view is no longer new
-        sickness = new Sickness(simulation, config);
+        sickness = outage.sickness;
         if (seed % 3 != 0) {
             simulation.clients().spread(seed % 3 == 1 ? healthy : healthy.subList(0, 1));
         }

@@ -3,6 +3,7 @@ package org.lockstep.ensemble.sim;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 
@@ -117,9 +118,37 @@ class SickServerTest {
     void aRelapsedServerThatHasRecoveredReplacesAMemberThatLosesPackets() {
         Outage outage = withRelapsedServer3();
 
-        new Sickness(outage.simulation, BUSY).spoilLinks(1, LinkQuality.LOSSY, Long.MAX_VALUE);
-
+        long deadline = outage.simulation.now() + 40 * SimConfig.FAILURE_TIMEOUT_NANOS;
+        outage.sickness.spoilLinks(1, LinkQuality.LOSSY, Long.MAX_VALUE);
         outage.runUntil(() -> outage.members().equals(List.of(2, 3)));
+        assertTrue(outage.simulation.now() < deadline, "the standby has waited out its whole penalty");
+    }
+
+    @Test
+    void aServerThatHardlyRunsDoesNotReturn() {
+        Outage outage = Outage.withManyClients(1, 3);
+        outage.sickness.stutter(3, 90 * MILLI, 10 * MILLI, Long.MAX_VALUE);
+        outage.runFor(15 * SECOND);
+        assertEquals(2, outage.views());
+    }
+
+    @Test
+    void aFlappingServerAlsoStaysOutWithoutALagTimeout() {
+        SimConfig config = SimConfig.sound(1, 3, 0, FsyncPolicy.DURABLE);
+        Outage outage = new Outage(config.withLoad(new SimConfig.Load(100 * MILLI, 1, 50, 4)));
+        outage.sickness.flap(3, SECOND, 2 * SECOND, Long.MAX_VALUE);
+        outage.runFor(60 * SECOND);
+        assertTrue(outage.views() <= 8, outage.views() + " views");
+    }
+
+    @Test
+    void oneEndOfALossyLinkLeaves() {
+        Outage outage = Outage.withManyClients(1, 3);
+        outage.simulation.clients().spread(List.of(1));
+        outage.simulation.network().setQuality(1, 3, LinkQuality.LOSSY);
+        outage.simulation.network().setQuality(3, 1, LinkQuality.LOSSY);
+        outage.runUntil(() -> outage.members().size() == 2);
+        assertTrue(outage.members().contains(2), outage.members().toString());
     }
 
     @Test

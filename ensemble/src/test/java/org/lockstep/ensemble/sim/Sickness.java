@@ -45,6 +45,19 @@ final class Sickness {
         }
     }
 
+    /** Pauses the server about this often, until {@code end}. The pauses begin at 3 ms, and most are short. */
+    void hiccup(int victim, long longestNanos, long everyNanos, long end) {
+        SplittableRandom random = simulation.random();
+        simulation.after(everyNanos / 2 + random.nextLong(everyNanos), () -> {
+            if (simulation.now() < end) {
+                double shortest = 3 * SimConfig.MILLI;
+                simulation.node(victim).pause((long)
+                        (shortest * Math.pow(longestNanos / shortest, random.nextDouble())));
+                hiccup(victim, longestNanos, everyNanos, end);
+            }
+        });
+    }
+
     /** Delays all messages to and from the server, until {@code end}. */
     void moveAway(int victim, long nanos, long end) {
         delayLinks(victim, nanos);
