@@ -22,17 +22,11 @@ public sealed interface Input {
     /**
      * Before the first tick: what the previous incarnation in this process has passed on.
      *
-     * @param exclusions how often this server was excluded recently
      * @param aloneNanos how long it has waited for a full-cluster restart
-     * @param demotions how often it was moved to standby recently
-     * @param probation why it must keep up for a while before it returns to the view; null if it need not
+     * @param strikes how often it has left the view recently
      */
-    record CarryOver(
-            int exclusions,
-            long aloneNanos,
-            int demotions,
-            @Nullable StandbyReason probation) implements Input {
-        public static final CarryOver NONE = new CarryOver(0, 0, 0, null);
+    record CarryOver(long aloneNanos, int strikes) implements Input {
+        public static final CarryOver NONE = new CarryOver(0, 0);
     }
 
     /**

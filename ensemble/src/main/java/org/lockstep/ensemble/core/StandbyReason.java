@@ -28,6 +28,11 @@ public enum StandbyReason {
         return reason != STOPPING && reason != UNREACHABLE && reason != LOW_DISK;
     }
 
+    /** Whether a standby that reports this reason, or none, would probably stay in the view if it joined. */
+    public static boolean isHealthySpare(@Nullable StandbyReason reason) {
+        return reason == null || reason == PINNED || reason == DISTANT;
+    }
+
     /** One word, for metrics. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);

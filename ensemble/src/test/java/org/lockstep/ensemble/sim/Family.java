@@ -29,6 +29,7 @@ enum Family {
     BROKEN_LINK(1, seed -> BrokenLinkTest.requireService(seed, pick(LinkTrouble.values(), seed))),
     SPARE(1, seed -> SpareSimulationTest.run(seed, PlantedBug.NONE)),
     OLD_OBSERVER(1, seed -> OldObserverTest.run(seed)),
+    TWO_LOSSY(1, SecondIllnessTest::losePacketsAtTwo),
     /** In a few seeds, just noticing the illness takes over 1 % of the run. */
     SICK_SERVER(1, seed -> new SickServerRun(seed, pick(SickServerRun.Illness.values(), seed)).run(2));
 

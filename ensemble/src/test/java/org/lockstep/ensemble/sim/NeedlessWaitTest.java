@@ -19,7 +19,7 @@ import org.lockstep.fsync.FsyncPolicy;
 class NeedlessWaitTest {
     private enum Case {
         SLOW_SPARE_BESIDE_HUNG_DISK(edit("election/Suspicion", "(areAllReachable(mask) ?", "(false ?")),
-        HUNG_APPEND_BESIDE_SPARE(edit("election/NextSlot", "lacksSlot(rank) ? reports", "false ? reports")),
+        HUNG_APPEND_BESIDE_SPARE(edit("election/NextSlot", "lacksSlot(rank) ? blames", "false ? blames")),
         HUNG_PROMISE_BESIDE_SPARE(edit("election/ViewChoice", "(voterIds, takesAnySpare)", "(voterIds, false)")),
         HUNG_PROMISE_AMONG_SLOW_DISKS(edit("election/Deadlines", "byStandby ?", "false ?")),
         EXIT_DURING_HANDOVER(edit("election/ViewChoice", "peers.isReachable(member)", "peers.hears(member)")),

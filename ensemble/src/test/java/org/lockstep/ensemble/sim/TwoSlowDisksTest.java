@@ -25,8 +25,9 @@ class TwoSlowDisksTest {
 
     @Tag("planted")
     @Test
-    void itNeverDoesIfAlarmsAreForgotten() {
-        SourceEdit bug = PlantedBug.edit("context/Relapses", "departures.diskAlarms + 1", "0");
+    void itNeverDoesIfTheSlowStandbyCountsAsHealthy() {
+        SourceEdit bug =
+                PlantedBug.edit("StandbyReason", "reason == DISTANT", "reason == DISTANT || reason == SLOW_DISK");
         PlantedCore core = new PlantedCore(List.of(bug));
         core.assertFinds("the view changes", () -> run(FsyncPolicy.DURABLE, 160 * MILLI));
         core.assertFinds("the view changes", () -> run(FsyncPolicy.DURABLE, 300 * MILLI));

@@ -25,8 +25,8 @@ public final class Context {
     public final SettingsExchange settings;
     public final LagMeter lagMeter;
     public final LagReports lagReports;
-    public final Relapses relapses = new Relapses(this);
-    public final DiskPace diskPace = new DiskPace(this);
+    public final Penalties penalties = new Penalties(this);
+    public final DiskPace diskPace;
     /** Leaves out steps of over half a failure timeout. Silence and stalls are measured by it. */
     public final RunningClock running = new RunningClock(0);
     /** Also leaves out short pauses: whatever makes a tick late. Lag and the disk's pace are measured by it. */
@@ -39,6 +39,7 @@ public final class Context {
     public Context(MemberId self, EnsembleOptions options) {
         this.self = self;
         this.options = options;
+        this.diskPace = new DiskPace(this);
         this.electorate = new Electorate(options);
         this.clones = new Clones(this);
         this.joinHorizon = new JoinHorizon(options.windowBytes());

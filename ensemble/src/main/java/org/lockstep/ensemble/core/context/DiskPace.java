@@ -2,10 +2,11 @@ package org.lockstep.ensemble.core.context;
 
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.time.StallTimer;
 
 /**
- * How long this server usually waits for an fsync: the median of its last few waits. It affects only liveness and
- * speed.
+ * How long this server waits for its own disk: now, and usually, which is the median of its last few waits. It affects
+ * only liveness and speed.
  */
 @NullMarked
 public final class DiskPace {
@@ -25,10 +26,48 @@ public final class DiskPace {
     private final Context context;
     private final long[] samples = new long[SAMPLES];
     private final long[] sorted = new long[SAMPLES];
+    private final StallTimer stall;
+    private final StallTimer fsync;
     private int next;
+    private long storedUpTo;
+    private long flushedUpTo;
 
     DiskPace(Context context) {
         this.context = context;
+        stall = new StallTimer(context.running::now);
+        fsync = new StallTimer(context.awake::now);
+    }
+
+    /** The records up to this one are on disk. */
+    public void stored(long recordNumber) {
+        storedUpTo = Math.max(storedUpTo, recordNumber);
+        progressed();
+    }
+
+    /** The flushes up to this one are done. */
+    public void flushedAll(long token) {
+        flushedUpTo = Math.max(flushedUpTo, token);
+        progressed();
+    }
+
+    private void progressed() {
+        finished(fsync.nanos());
+        fsync.limitTo(0);
+        stall.limitTo(0);
+    }
+
+    public void tick() {
+        boolean waits = context.out.recordNumber() > storedUpTo || context.out.flushToken() > flushedUpTo;
+        stall.setWaiting(waits);
+        fsync.setWaiting(waits);
+        if (waits) {
+            context.schedule.unsettle();
+        }
+    }
+
+    /** A member with a stuck disk cannot promise, and the others would wait for it. Leaving is always safe. */
+    public boolean isStuck() {
+        return stall.nanos() > slowTimeoutNanos();
     }
 
     /** An fsync has completed after this long, by {@link Context#awake}. */

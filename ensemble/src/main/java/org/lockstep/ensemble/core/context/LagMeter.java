@@ -60,9 +60,6 @@ public final class LagMeter {
 
     private static final int SHORT_DELAY_DIVISOR = 3;
 
-    /** This much harm means that commits are held up for 1 % of the time. */
-    private static final double SLOW_HARM_NANOS = HARM_FADE_NANOS / 100;
-
     /** The round trip is the shortest of the last second, so that queues do not count as distance. */
     private static final int ROUND_TRIP_PERIODS = 4;
 
@@ -149,29 +146,18 @@ public final class LagMeter {
         servers.values().forEach(server -> server.harm = 0);
     }
 
-    /** That member has left the view, and starts afresh when it returns. */
-    void left(int serverId) {
-        server(serverId).harm = 0;
-    }
-
     /** This process was paused for up to that long. */
     void paused(long nanos) {
         own.addDelay(nanos - USUAL_SILENCE_NANOS);
-        long unusual = nanos - USUAL_SILENCE_NANOS - own.usualDelay();
-        own.harm += Math.max(0, Math.min(unusual, context.options.failureTimeoutNanos()));
     }
 
-    /**
-     * @param lateNanos how long after its deadline this tick comes
-     * @param view the one that this process is a member of, if any
-     */
-    public void tick(long lateNanos, @Nullable ViewRecord view) {
+    /** @param view the one that this process is a member of, if any */
+    public void tick(@Nullable ViewRecord view) {
         long step = context.awake.now() - tickedAt;
         tickedAt += step;
         if (!context.options.lag().isEnabled()) {
             return;
         }
-        own.addDelay(lateNanos - TOLERANCE_NANOS);
         own.advance(tickedAt, step);
         servers.keySet().removeIf(serverId -> context.peers.of(serverId) == null);
         for (int serverId : context.peers.serverIds()) {
@@ -188,9 +174,7 @@ public final class LagMeter {
                 ? server.unheard + step
                 : Math.min(step, context.running.now() - peer.heardAt);
         server.messages = peer.messages;
-        long quiet = isEnabledIn(view) ? Math.min(server.unheard, context.schedule.watchfulNanos()) : 0;
-        // The answer to the first ping needs a round trip.
-        server.silence = Math.max(0, Math.min(quiet, context.schedule.watchfulNanos() - server.distance()));
+        server.silence = isEnabledIn(view) ? Math.min(server.unheard, context.schedule.watchfulNanos()) : 0;
         server.advance(tickedAt, step);
         if (!isEnabledIn(view) || !context.peers.hears(serverId)) {
             server.answeredAt = tickedAt; // it gets no pings, so it owes no answer
@@ -205,12 +189,13 @@ public final class LagMeter {
         if (!context.peers.hears(serverId)) {
             return;
         }
-        if (tickedAt - server.pingedAt >= (isMember && quiet < QUIET_NANOS ? ROUTINE_PING_NANOS : URGENT_PING_NANOS)) {
+        boolean isRoutine = isMember && server.silence < QUIET_NANOS;
+        if (tickedAt - server.pingedAt >= (isRoutine ? ROUTINE_PING_NANOS : URGENT_PING_NANOS)) {
             ping(serverId);
         }
         if (isMember) {
             server.addDelay(server.silence - USUAL_SILENCE_NANOS);
-        } else if (context.relapses.hasRelapsed(serverId)) {
+        } else if (context.penalties.hasRelapsed(serverId)) {
             // It stays out for long, and must not seem free of the hiccups that all servers have.
             server.hiccups.add(Math.min(server.silence - USUAL_SILENCE_NANOS, 2 * NOTICEABLE_NANOS));
         }
@@ -262,8 +247,7 @@ public final class LagMeter {
 
     /** Whether commits are often held up even without that server. */
     boolean isSlowWithout(int serverId, ViewRecord view) {
-        return ofRemaining(serverId, view, server -> server.harm) > SLOW_HARM_NANOS
-                || ofRemaining(serverId, view, server -> server.usualDelay() - server.distance()) >= NOTICEABLE_NANOS;
+        return ofRemaining(serverId, view, server -> server.usualDelay() - server.distance()) >= NOTICEABLE_NANOS;
     }
 
     /** Records what has been measured of this server, and of the members that would remain without it. */

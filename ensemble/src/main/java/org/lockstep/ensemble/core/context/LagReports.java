@@ -65,8 +65,7 @@ public final class LagReports {
         peer.lag = report;
         peer.lagAt = context.now;
         if (isStopping(serverId)) {
-            context.relapses.stops(serverId);
-            peer.forgetFailedJoins();
+            context.penalties.stops(serverId);
         }
         StandbyReason reason = report.reasons().get(context.self.serverId());
         if (reason != null && reason != StandbyReason.RELAPSED) {
@@ -114,7 +113,7 @@ public final class LagReports {
 
     private boolean isReliable(MemberId spare) {
         StandbyReason reason = of(spare.serverId(), spare.serverId());
-        return StandbyReason.allowsSpare(reason) && !context.peers.hasFailedToJoin(spare);
+        return StandbyReason.allowsSpare(reason) && !context.penalties.hasFailedToJoin(spare.serverId());
     }
 
     private boolean isFresh(long at) {

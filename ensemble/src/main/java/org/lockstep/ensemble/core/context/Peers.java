@@ -11,7 +11,6 @@ import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.ViewRecord;
-import org.lockstep.ensemble.core.time.DoublingDelay;
 
 /**
  * What this process knows of the other configured servers, in a view or not: for liveness only, except that {@link Leases} relies on the view that a peer has said it knows. Observers are
@@ -22,7 +21,6 @@ public final class Peers {
     public static final long NEVER = Long.MIN_VALUE / 2;
     /** No server has this id. */
     public static final int NOBODY = -1;
-    private static final int JOIN_DELAY_TIMEOUTS_MAX = 64;
     private static final int GUEST_SILENCE_TIMEOUTS = 3;
 
     private final Context context;
@@ -108,11 +106,10 @@ public final class Peers {
         Histories.Claim claim;
         public long heardAt = NEVER;
         public long statusAt = NEVER;
+        long firstHeardAt;
         long joinAt = NEVER;
         long joinViewId;
         Position joinPosition;
-        long joinNotBefore = NEVER;
-        DoublingDelay joinDelay = context.options.doublingTimeout(JOIN_DELAY_TIMEOUTS_MAX);
         boolean joinsIfNeeded;
         long messages;
         Message.Lag lag;
@@ -125,12 +122,6 @@ public final class Peers {
 
         Peer(int serverId) {
             this.serverId = serverId;
-        }
-
-        /** After an admission or a planned stop. A crash or a state copy makes the server no healthier. */
-        void forgetFailedJoins() {
-            joinDelay = joinDelay.after(0);
-            joinNotBefore = NEVER;
         }
     }
 
@@ -157,6 +148,7 @@ public final class Peers {
         Peer peer = of(from.serverId());
         if (!from.equals(peer.member)) {
             peer.member = from;
+            peer.firstHeardAt = context.now;
             peer.status = null;
             peer.settings = null;
             peer.lag = null;
@@ -182,7 +174,7 @@ public final class Peers {
         if (peer.status == null || peer.status.liveViewId() != viewId || peer.status.cutOff() != cutOff) {
             peer.status = new Message.Status(viewId, viewId, false, cutOff);
             peer.joinAt = NEVER;
-            peer.forgetFailedJoins();
+            context.penalties.joined(serverId);
         }
         peer.statusAt = context.running.now();
     }
@@ -374,7 +366,7 @@ public final class Peers {
     public List<MemberId> joinCandidates(long viewId, boolean needed) {
         List<MemberId> found = new ArrayList<>();
         for (Peer peer : peers) {
-            if (asksToJoin(peer, viewId) && (needed || context.now >= peer.joinNotBefore
+            if (asksToJoin(peer, viewId) && (needed || !context.penalties.delaysAdmission(peer.serverId)
                     && (!peer.joinsIfNeeded || electorate.needsAsMember(peer.serverId)))) {
                 found.add(peer.member);
             }
@@ -395,24 +387,6 @@ public final class Peers {
     /** Whether this server asks to be admitted to the view after {@code viewId}, and was not tried in vain of late. */
     boolean asksToJoin(int serverId, long viewId) {
         Peer peer = of(serverId);
-        return peer != null && asksToJoin(peer, viewId) && context.now >= peer.joinNotBefore;
-    }
-
-    /**
-     * This process could not be admitted in time: it waits longer each time. Every attempt stops the view for a while, and a
-     * learner whose disk is stuck, say, would stop it for ever.
-     */
-    public void joinFailed(MemberId joiner) {
-        Peer peer = of(joiner.serverId());
-        if (peer != null && joiner.equals(peer.member)) {
-            peer.joinDelay = peer.joinDelay.doubled();
-            peer.joinNotBefore = context.now + peer.joinDelay.nanos();
-        }
-    }
-
-    /** Whether {@link #joinFailed} was said of this server since it was last a member. */
-    public boolean hasFailedToJoin(MemberId joiner) {
-        Peer peer = of(joiner.serverId());
-        return peer != null && joiner.equals(peer.member) && peer.joinDelay.failures() > 0;
+        return peer != null && asksToJoin(peer, viewId) && !context.penalties.delaysAdmission(serverId);
     }
 }

@@ -23,38 +23,13 @@ final class BrokenLinks {
         ranks = view.record().members().size();
     }
 
-    /**
-     * The ranks that must leave because of a broken link between two other members. They would be slower to notice a
-     * link that works one way. Both ends must have been heard just now, so that neither is frozen.
-     */
-    long losers(long suspected) {
-        long found = 0;
-        for (int one = 0; one < ranks; one++) {
-            for (int other = 0; other < ranks; other++) {
-                if (one != other
-                        && !view.table().hears(one, other)
-                        && isResponsive(one, suspected)
-                        && isResponsive(other, suspected)) {
-                    found |= 1L << (loses(one, other) ? one : other);
-                }
-            }
-        }
-        return found;
-    }
-
-    private boolean isResponsive(int rank, long suspected) {
-        return rank != view.me()
-                && (suspected >> rank & 1) == 0
-                && silenceNanos.applyAsLong(rank) < failureTimeoutNanos / 2;
-    }
-
     /** Whether others reach that member, and this one would leave if their link were broken. */
     boolean winsAgainstThis(int rank) {
         return countLinks(rank, view.me()) > 0 && loses(view.me(), rank);
     }
 
     /** The end with fewer working links leaves, or else the one with the higher rank. */
-    boolean loses(int one, int other) {
+    private boolean loses(int one, int other) {
         int difference = countLinks(one, other) - countLinks(other, one);
         return difference < 0 || difference == 0 && one > other;
     }

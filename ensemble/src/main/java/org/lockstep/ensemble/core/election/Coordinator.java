@@ -203,7 +203,8 @@ final class Coordinator {
     private boolean joinersAreLate() {
         long timeoutNanos = context.options.failureTimeoutNanos();
         return deadlines.waitedInPhaseNanos() > timeoutNanos && (deadlines.waitedNanos() > 2 * timeoutNanos
-                || proposer.joiners().stream().noneMatch(joiner -> proposer.isMissing(joiner) && context.peers.hasFailedToJoin(joiner)));
+                || proposer.joiners().stream().noneMatch(joiner -> proposer.isMissing(joiner)
+                        && context.penalties.hasFailedToJoin(joiner.serverId())));
     }
 
     /** Whether only joiners that have fallen silent are missing, and the view can go on without them. A second try gets more time. */
@@ -211,7 +212,7 @@ final class Coordinator {
         List<MemberId> missing = proposer.joiners().stream().filter(proposer::isMissing).toList();
         return value().origin() == ViewRecord.Origin.SURVIVORS && value().members().size() - missing.size() >= context.electorate.minView()
                 && missing.stream().allMatch(joiner -> context.lagMeter.isStalled(joiner.serverId(), previous)
-                        && !context.peers.hasFailedToJoin(joiner));
+                        && !context.penalties.hasFailedToJoin(joiner.serverId()));
     }
 
     void onPromise(MemberId from, Message.Promise promise) {
@@ -327,11 +328,9 @@ final class Coordinator {
                     kept.add(member);
                 }
             } else if (member.serverId() != context.self.serverId()) {
-                context.peers.joinFailed(member);
                 // A short stall is usual in a new process, and a restart also invites servers that have not caught up.
-                if (value().origin() == ViewRecord.Origin.SURVIVORS && (waitedInFull || !context.peers.isReachable(member))) {
-                    context.relapses.droppedOut(member);
-                }
+                boolean isAtFault = value().origin() == ViewRecord.Origin.SURVIVORS && (waitedInFull || !context.peers.isReachable(member));
+                context.penalties.joinFailed(member, isAtFault);
                 noteDropped(member, waitedInFull && context.peers.isReachable(member));
             }
         }

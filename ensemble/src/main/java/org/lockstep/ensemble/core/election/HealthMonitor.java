@@ -8,20 +8,21 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.context.Peers;
+import org.lockstep.ensemble.core.health.HealthRules;
 import org.lockstep.ensemble.core.health.Observation;
+import org.lockstep.ensemble.core.health.Verdict;
 import org.lockstep.ensemble.core.steady.ActiveView;
 import org.lockstep.ensemble.core.time.StallTimer;
 
-/** Fills this member's {@link Observation} of each voter, in one view. It draws no conclusions. */
+/** Fills this member's {@link Observation} of each voter, in one view. */
 @NullMarked
-final class HealthMonitor {
+public final class HealthMonitor {
     private final Context context;
     private final ActiveView view;
     private final Member[] members;
     private final Map<Integer, Observation> outsiders = new TreeMap<>();
     private final NextSlot nextSlot;
     private final BrokenLinks links;
-    private final long beganAt;
     private final long runningSince;
     private long barrier = Order.NONE;
 
@@ -51,7 +52,6 @@ final class HealthMonitor {
                 .toArray(Member[]::new);
         nextSlot = new NextSlot(context, view);
         links = new BrokenLinks(view, context.options.failureTimeoutNanos(), this::heartbeatSilenceNanos);
-        beganAt = context.now;
         runningSince = context.running.now();
     }
 
@@ -65,12 +65,18 @@ final class HealthMonitor {
         return outsiders;
     }
 
-    BrokenLinks links() {
-        return links;
+    Verdict judge(Observation voter) {
+        return HealthRules.judge(voter, context.options.failureTimeoutNanos(), context.diskPace.slowTimeoutNanos());
     }
 
-    long heartbeatSilenceNanos(int rank) {
-        return members[rank].heartbeat.nanos();
+    /** For how long that member has sent no heartbeat; 0 for this one. */
+    public long heartbeatSilenceNanos(int rank) {
+        return rank == view.me() ? 0 : members[rank].heartbeat.nanos();
+    }
+
+    /** Whether a slot is waiting, and that member has not fsynced it. */
+    public boolean lacksFsync(int rank) {
+        return nextSlot.lacksFsync(rank);
     }
 
     void exited(int rank) {
@@ -87,13 +93,9 @@ final class HealthMonitor {
         barrier = order;
     }
 
-    /** @param suspected the ranks whose rows no longer count as evidence about links */
-    void tick(long suspected) {
+    void tick() {
         nextSlot.tick();
         watchHeartbeats();
-        // The members of a new view first need time to meet.
-        boolean isYoung = context.now - beganAt <= 2 * context.options.failureTimeoutNanos();
-        long losers = isYoung ? 0 : links.losers(suspected);
         boolean isOwnDiskStuck = fsyncStallNanos(view.me()) > context.diskPace.slowTimeoutNanos();
         for (int rank = 0; rank < members.length; rank++) {
             if (rank != view.me()) {
@@ -102,7 +104,6 @@ final class HealthMonitor {
                 seen.heartbeatSilenceNanos = heartbeatSilenceNanos(rank);
                 seen.deafNanos = deafNanos(rank);
                 seen.winsOwnLink = links.winsAgainstThis(rank);
-                seen.losesOtherLink = (losers >> rank & 1) != 0;
                 seen.holdsSlotNanos = nextSlot.heldUpNanos(rank);
                 long fsyncStallNanos = fsyncStallNanos(rank);
                 seen.fsyncStallNanos = isOwnDiskStuck ? 0 : fsyncStallNanos;
@@ -175,13 +176,12 @@ final class HealthMonitor {
         for (int rank = 0; rank < members.length; rank++) {
             context.lagMeter.observe(view.serverId(rank), view.record(), member(rank));
             nextSlot.observeLag(rank, member(rank));
-            member(rank).extraDiskNanos = context.relapses.extraDiskNanos(view.serverId(rank));
         }
         for (int serverId : context.electorate.voterIds()) {
             if (view.record().memberOn(serverId) == null && context.peers.hears(serverId)) {
                 Observation outsider = new Observation();
                 context.lagMeter.observe(serverId, view.record(), outsider);
-                outsider.hasRelapsed = context.relapses.keepsOut(serverId, view.record());
+                outsider.hasRelapsed = context.penalties.keepsOut(serverId, view.record());
                 outsiders.put(serverId, outsider);
             }
         }

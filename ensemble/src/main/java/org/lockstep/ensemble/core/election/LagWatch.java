@@ -7,7 +7,7 @@ import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.health.HealthRules;
-import org.lockstep.ensemble.core.health.Observation;
+import org.lockstep.ensemble.core.health.Verdict;
 import org.lockstep.ensemble.core.steady.ActiveView;
 
 /**
@@ -20,13 +20,16 @@ final class LagWatch {
     private final Context context;
     private final ActiveView view;
     private final HealthMonitor monitor;
+    private final Verdict[] verdicts;
     private final int ranks;
     private final Map<Integer, StandbyReason> report = new TreeMap<>();
 
-    LagWatch(Context context, ActiveView view, HealthMonitor monitor) {
+    /** @param verdicts on the members, by rank; the caller keeps them up to date */
+    LagWatch(Context context, ActiveView view, HealthMonitor monitor, Verdict[] verdicts) {
         this.context = context;
         this.view = view;
         this.monitor = monitor;
+        this.verdicts = verdicts;
         ranks = view.record().members().size();
     }
 
@@ -48,40 +51,29 @@ final class LagWatch {
         }
         long demoted = volunteers(suspected);
         lagging &= ~(suspected | demoted | 1L << view.me());
-        if (lagging != 0 && !isAgreed(lagging, suspected | demoted)) {
-            lagging &= stalled(); // a lasting report that nobody shares must not protect a frozen member
-        }
         return lagging != 0 && isAgreed(lagging, suspected | demoted) ? demoted | demote(lagging) : demoted;
-    }
-
-    private long stalled() {
-        long found = 0;
-        for (int rank = 0; rank < ranks; rank++) {
-            found |= report.get(view.serverId(rank)) == StandbyReason.STALLED ? 1L << rank : 0;
-        }
-        return found;
     }
 
     /** Fills the report, and returns the ranks of the members in it. */
     private long findLagging() {
         long lagging = 0;
         for (int rank = 0; rank < ranks; rank++) {
-            lagging |= addToReport(view.serverId(rank), monitor.member(rank)) ? 1L << rank : 0;
+            lagging |= addToReport(view.serverId(rank), verdicts[rank]) ? 1L << rank : 0;
         }
         // A voter outside the view learns from these reports whether it may return.
-        monitor.outsiders().forEach(this::addToReport);
+        monitor.outsiders().forEach((serverId, voter) -> addToReport(serverId, monitor.judge(voter)));
         return lagging;
     }
 
-    private boolean addToReport(int serverId, Observation voter) {
-        StandbyReason reason = HealthRules.judgeLag(voter).standbyReason();
+    private boolean addToReport(int serverId, Verdict verdict) {
+        StandbyReason reason = verdict.standbyReason();
         if (reason != null) {
             report.put(serverId, reason);
         }
         return reason != null;
     }
 
-    /** The members that ask to leave, as far as the view can do without them. */
+    /** Rule D2: the members that ask to leave, as far as the view can do without them. */
     private long volunteers(long suspected) {
         long found = 0;
         for (int rank = 0; rank < ranks; rank++) {
@@ -105,29 +97,41 @@ final class LagWatch {
                 && (wish == StandbyReason.STOPPING || context.electorate.keepsMember(view.record(), out));
     }
 
-    /** Whether all remaining members report all of {@code lagging}, and can form a view. */
+    /** Rule D3: whether all remaining members report all of {@code lagging}, and can form a view. */
     private boolean isAgreed(long lagging, long leaving) {
         long out = lagging | leaving;
-        boolean allWorthReplacing = true;
         for (long left = lagging; left != 0; left &= left - 1) {
             int serverId = view.serverId(Long.numberOfTrailingZeros(left));
-            allWorthReplacing &= HealthRules.isWorthReplacing(monitor.member(Long.numberOfTrailingZeros(left)));
             for (int rank = 0; rank < ranks; rank++) {
                 if ((out >> rank & 1) == 0 && context.lagReports.of(view.serverId(rank), serverId) == null) {
                     return false;
                 }
             }
         }
-        return allWorthReplacing
-                ? isEnough(out, replacements())
-                : isEnough(out, 0) && context.electorate.keepsMember(view.record(), out);
+        return canDoWithout(lagging, leaving);
     }
 
-    /** A spare with a low disk may refuse writes, so it is worth waiting out the failure timeout first. */
-    private int replacements() {
-        return (int) context.peers.spares().stream()
-                .filter(spare -> context.lagReports.of(spare.serverId(), spare.serverId()) != StandbyReason.LOW_DISK)
-                .count();
+    /** Rule D4. */
+    private boolean canDoWithout(long lagging, long leaving) {
+        long out = lagging | leaving;
+        if (areWorthReplacing(lagging, false)) {
+            boolean takesSick = areWorthReplacing(lagging, true);
+            long spares = context.peers.spares().stream()
+                    .map(spare -> context.lagReports.of(spare.serverId(), spare.serverId()))
+                    .filter(reason -> takesSick || StandbyReason.isHealthySpare(reason))
+                    .count();
+            return isEnough(out, (int) spares);
+        }
+        return isEnough(out, 0) && context.electorate.keepsMember(view.record(), out);
+    }
+
+    private boolean areWorthReplacing(long lagging, boolean isStandbySick) {
+        for (long left = lagging; left != 0; left &= left - 1) {
+            if (!HealthRules.isWorthReplacing(monitor.member(Long.numberOfTrailingZeros(left)), isStandbySick)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean isEnough(long out, int replacements) {
@@ -138,9 +142,6 @@ final class LagWatch {
         for (long left = lagging; left != 0; left &= left - 1) {
             int rank = Long.numberOfTrailingZeros(left);
             StandbyReason reason = report.getOrDefault(view.serverId(rank), StandbyReason.STALLED);
-            if (HealthRules.hasHungDisk(monitor.member(rank))) {
-                context.relapses.diskSeemsHung(view.serverId(rank));
-            }
             context.out.note("is moving server " + view.serverId(rank) + " to standby: " + reason.description());
         }
         return lagging;

@@ -52,6 +52,10 @@ final class NextSlot {
         return head != Order.NONE && holdsUp(rank) && !holdsUp(view.me()) ? stall.nanos() : 0;
     }
 
+    boolean lacksFsync(int rank) {
+        return head != Order.NONE && !hasFsynced(rank);
+    }
+
     private boolean holdsUp(int rank) {
         return lacksSlot(rank) || !isFsyncedByEnough() && !hasFsynced(rank);
     }
@@ -92,52 +96,32 @@ final class NextSlot {
     void observeLag(int rank, Observation member) {
         boolean waits = waitedNanos() > 0;
         member.slotWaitNanos = waitedNanos();
-        member.isViewWedged = view.isWedged();
         member.lacksSlot = waits && lacksSlot(rank);
-        member.isReportedBySender =
-                waits && rank != view.me() && Order.rank(head) != view.me() && reportsAsBusy(Order.rank(head), rank);
         member.diskWaitNanos = waits && waitsForDiskOf(rank) ? context.awake.now() - headUnsyncedAt : 0;
     }
 
     /** A missing append could also be the fault of a link, unless that member blames itself. */
     private boolean waitsForDiskOf(int rank) {
-        return !hasFsynced(rank) && (lacksSlot(rank) ? reportsAsBusy(rank, rank) : !isFsyncedByEnough());
+        boolean blamesItself = context.lagReports.of(view.serverId(rank), view.serverId(rank)) == StandbyReason.BUSY;
+        return !hasFsynced(rank) && (lacksSlot(rank) ? blamesItself : !isFsyncedByEnough());
     }
 
     /**
-     * If a member that responds lacks a third member's slot, either end of their link may be at fault. An end that has
-     * another bad link gets the blame. Without such evidence the wait counts for little, unless the link stays blocked
-     * and one of the two has to go.
+     * If a member that responds lacks a third member's slot, either end of their link may be at fault. The wait then
+     * counts for little, unless the link stays blocked and one of the two has to go.
      */
     private void blame(long waited, long step) {
-        int sender = Order.rank(head);
         for (int rank = 0; rank < ranks; rank++) {
             if (lacksSlot(rank)) {
                 boolean isCertain = isCertainlyAtFault(rank, waited);
                 if (isCertain) {
                     meter.noteDelay(view.serverId(rank), waited);
                 }
-                boolean isReceiver = isCertain || isReportedByThird(rank, sender);
-                boolean isSender = !isReceiver && isReportedByThird(sender, rank);
-                boolean isDoubtful = !isReceiver && !isSender && waited <= RETRANSMISSION_NANOS;
+                boolean isDoubtful = !isCertain && waited <= RETRANSMISSION_NANOS;
                 long blamed = isDoubtful ? step / DOUBTFUL_BLAME_DIVISOR : step;
-                meter.blame(view.serverId(isSender ? sender : rank), view.record(), waited, blamed);
+                meter.blame(view.serverId(rank), view.record(), waited, blamed);
             }
         }
-    }
-
-    /** Whether a member that is at neither end of this link reports {@code end}. */
-    private boolean isReportedByThird(int end, int otherEnd) {
-        for (int rank = 0; rank < ranks; rank++) {
-            if (rank != end && rank != otherEnd && reportsAsBusy(rank, end)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean reportsAsBusy(int reporter, int rank) {
-        return context.lagReports.of(view.serverId(reporter), view.serverId(rank)) == StandbyReason.BUSY;
     }
 
     /** Whether the cause lies in that member, or in its link with this one. Installing the view is no fault. */

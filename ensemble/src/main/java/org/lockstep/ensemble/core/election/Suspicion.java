@@ -3,7 +3,6 @@ package org.lockstep.ensemble.core.election;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.context.Context;
-import org.lockstep.ensemble.core.health.HealthRules;
 import org.lockstep.ensemble.core.health.Verdict;
 import org.lockstep.ensemble.core.steady.ActiveView;
 
@@ -26,9 +25,13 @@ public final class Suspicion {
         this.view = view;
         ranks = view.record().members().size();
         monitor = new HealthMonitor(context, view);
-        lagWatch = new LagWatch(context, view, monitor);
         verdicts = new Verdict[ranks];
         Arrays.fill(verdicts, Verdict.HEALTHY);
+        lagWatch = new LagWatch(context, view, monitor, verdicts);
+    }
+
+    public HealthMonitor monitor() {
+        return monitor;
     }
 
     boolean any() {
@@ -67,10 +70,10 @@ public final class Suspicion {
 
     public void tick() {
         long found = spread();
-        monitor.tick(suspected);
+        monitor.tick();
         for (int k = 0; k < ranks; k++) {
             if (!isSuspected(k)) {
-                verdicts[k] = HealthRules.judge(monitor.member(k), context.options.failureTimeoutNanos(), context.diskPace.slowTimeoutNanos());
+                verdicts[k] = monitor.judge(monitor.member(k));
                 found |= verdicts[k].failure() != null ? 1L << k : 0;
             }
         }
@@ -84,7 +87,7 @@ public final class Suspicion {
         view.publishSuspects(suspected);
     }
 
-    /** A suspicion that could not lead to a next view is ignored: wedging the view would help nobody. */
+    /** Rule D1: a suspicion that could not lead to a next view is ignored: wedging the view would help nobody. */
     private boolean canDoWithout(long mask) {
         // Who is to begin this view is among the ranks already.
         long outsiders = (areAllReachable(mask) ? context.peers.spares() : context.peers.outsiders()).stream()
@@ -103,18 +106,8 @@ public final class Suspicion {
         long mask = 0;
         for (int k = 0; k < ranks; k++) {
             if (k != view.me() && !isSuspected(k)) {
-                mask |= view.table().suspects(k) & ~winners(k);
+                mask |= view.table().suspects(k);
             }
-        }
-        return mask;
-    }
-
-    /** Whom {@code rank} suspects though it is itself the one to leave, as they suspect each other. */
-    private long winners(int rank) {
-        long mask = 0;
-        for (int k = 0; k < ranks; k++) {
-            boolean mutual = (view.table().suspects(rank) >> k & view.table().suspects(k) >> rank & 1) != 0;
-            mask |= mutual && k != view.me() && !isSuspected(k) && monitor.links().loses(rank, k) ? 1L << k : 0;
         }
         return mask;
     }

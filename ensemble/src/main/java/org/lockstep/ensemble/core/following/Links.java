@@ -1,6 +1,5 @@
 package org.lockstep.ensemble.core.following;
 
-import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.time.StallTimer;
@@ -10,32 +9,22 @@ import org.lockstep.ensemble.core.time.StallTimer;
  * the view until one of the two is put out again, so who is not heard by all stays out as long as there is a view without it. It
  * keeps its vote, and serves its clients through its feeder, as an observer does.
  *
- * <p>A link that comes and goes would let it in and out for ever. So a link that was broken must have been whole for a while, for
- * longer after each time that this server was put out of a view in which it had not lived for long.
+ * <p>A link that comes and goes would let it in and out for ever. So a link that was broken must have been whole for the length of
+ * this server's penalty (rule P3).
  */
 public final class Links {
-    private static final int WAIT_TIMEOUTS_MAX = 16;
-
     private final Context context;
-    private final int exclusions;
     private final StallTimer whole;
     private final StallTimer broken;
     private final StallTimer untrusted;
     private boolean broke;
     private boolean wereWhole;
 
-    /** {@code exclusions}: how often this server was put out of late. */
-    public Links(Context context, int exclusions) {
+    public Links(Context context) {
         this.context = context;
-        this.exclusions = exclusions;
         whole = new StallTimer(() -> context.now);
         broken = new StallTimer(context.running::now);
         untrusted = new StallTimer(context.running::now);
-    }
-
-    /** With the exclusion of who has lived in views for {@code livedNanos}: how often it was put out of late. */
-    public static int exclusions(int before, long livedNanos, EnsembleOptions options) {
-        return livedNanos > 2 * WAIT_TIMEOUTS_MAX * options.failureTimeoutNanos() ? 1 : before + 1;
     }
 
     /** Looks at the links with the members of {@code view}; to be called now and then. */
@@ -68,12 +57,13 @@ public final class Links {
     }
 
     private long neededNanos() {
-        return broke || exclusions > 1 ? context.options.doublingTimeout(WAIT_TIMEOUTS_MAX).after(exclusions + 1).nanos() : 0;
+        int serverId = context.self.serverId();
+        return broke || context.penalties.hasRelapsed(serverId) ? context.penalties.nanosOf(serverId) : 0;
     }
 
-    /** Whether this process is not to be a member soon: that is known, or a moment has passed, shorter after an exclusion. */
+    /** Whether this process is not to be a member soon: that is known, or a moment has passed. */
     boolean keepOut() {
-        long moment = neededNanos() > 0 ? 0 : context.options.failureTimeoutNanos() / (exclusions > 0 ? 4 : 2);
+        long moment = neededNanos() > 0 ? 0 : context.options.failureTimeoutNanos() / 2;
         return untrusted.isWaiting() && untrusted.nanos() >= moment;
     }
 }

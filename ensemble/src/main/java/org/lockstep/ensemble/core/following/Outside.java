@@ -133,10 +133,9 @@ public final class Outside {
         probe.postpone();
     }
 
-    /** This process has been paused, so it has not kept up. */
+    /** This process has been paused. */
     public void resume(long pauseNanos) {
         nearAt += probation.reason() == null ? 0 : pauseNanos;
-        probation.check(false, false);
         if (serves() && pauseNanos > context.options.failureTimeoutNanos()) {
             long before = follower.stream();
             follower.renew(); // members are to hear soon which clients live: they keep the time of their sessions
@@ -158,8 +157,7 @@ public final class Outside {
     /** {@code status}: what this process says of itself; {@code decided}: the newest view it knows to be decided, or null. */
     public Wish tick(Message.Status status, ViewRecord decided) {
         long decidedViewId = status.decidedViewId();
-        probation.check(follower.isNear(), probe.isSlow() && mayStandBy(decided));
-        probation.checkReports(decided);
+        probation.check(decided, probe.isSlow() && mayStandBy(decided));
         if (greet(status)) {
             context.clones.report(context.self);
             askToJoin(decided);

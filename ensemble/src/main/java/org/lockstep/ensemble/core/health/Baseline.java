@@ -64,7 +64,7 @@ public record Baseline(
 
     /** How long a voter outside the view may be silent and still count as healthy. */
     public long silenceLimitNanos() {
-        return USUAL_SILENCE_NANOS + Math.max(shortestTimeoutNanos(), 2 * hiccupNanos);
+        return USUAL_SILENCE_NANOS + shortestTimeoutNanos();
     }
 
     long harmLimitNanos() {

@@ -20,9 +20,6 @@ public final class Observation {
     /** Whether other members reach it, and the observing member would be the one to leave if their link broke. */
     public boolean winsOwnLink;
 
-    /** Whether it has a broken link with a third member, and is the end that must leave. */
-    public boolean losesOtherLink;
-
     /** For how long the next slot has waited, if it is one of those that hold it up and the observer is not. */
     public long holdsSlotNanos;
 
@@ -38,19 +35,11 @@ public final class Observation {
     /** For how long the next slot has not become stable, whoever is at fault. */
     public long slotWaitNanos;
 
-    public boolean isViewWedged;
-
     /** Whether the next slot waits for its append or its claim. */
     public boolean lacksSlot;
 
-    /** Whether the next slot's sender, which is not the observer, reports it as busy. */
-    public boolean isReportedBySender;
-
     /** For how long the next slot has waited for its disk since the observer's own fsync. */
     public long diskWaitNanos;
-
-    /** How much longer its disk may take, because earlier alarms have not helped. */
-    public long extraDiskNanos;
 
     /** For how long nothing has come from it, although something should have. */
     public long silenceNanos;

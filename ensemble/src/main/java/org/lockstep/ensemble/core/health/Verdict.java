@@ -10,15 +10,17 @@ public enum Verdict {
     HEALTHY(null, null),
 
     EXITED("exited", null),
-    SILENT("stopped responding", null),
+    SILENT("stopped responding", StandbyReason.STALLED),
     CUT_LINK("lost contact with another member", null),
-    HOLDS_UP_LOG("held up the log for slowTimeout", null),
-    NOT_SYNCING("completed no fsync for slowTimeout", null),
-    NOT_APPLYING("fell behind with applying writes by slowTimeout", null),
+    HOLDS_UP_LOG("held up the log for slowTimeout", StandbyReason.BUSY),
+    NOT_SYNCING("completed no fsync for slowTimeout", StandbyReason.BUSY),
+    NOT_APPLYING("fell behind with applying writes by slowTimeout", StandbyReason.BUSY),
 
     STALLED(null, StandbyReason.STALLED),
     DISTANT(null, StandbyReason.DISTANT),
-    BUSY(null, StandbyReason.BUSY),
+    HUNG_DISK(null, StandbyReason.BUSY),
+    DEAF(null, StandbyReason.BUSY),
+    HARMFUL(null, StandbyReason.BUSY),
     RELAPSED(null, StandbyReason.RELAPSED);
 
     private final @Nullable String failure;
@@ -34,7 +36,7 @@ public enum Verdict {
         return failure;
     }
 
-    /** Why the voter belongs on standby; null if it is healthy or has failed. */
+    /** What the members report about the voter. A standby repeats that as its reason. Null for no report. */
     public @Nullable StandbyReason standbyReason() {
         return standbyReason;
     }

@@ -34,7 +34,6 @@ public final class EnsembleMember {
     private final Election election;
     private final Joining joining;
     private final News news;
-    private final DiskWatch diskWatch;
     private final Lifecycle lifecycle;
     private final Supplier<Position> stable;
     /** Whether an input has asked for a tick. That takes effect at the end of the turn, when the clock is up to date. */
@@ -46,7 +45,6 @@ public final class EnsembleMember {
         election = new Election(context, new Acceptor(context, disk, found.acceptor(), found.decided(), this::followed));
         joining = new Joining(context, disk, this::followed);
         news = new News(context);
-        diskWatch = new DiskWatch(context);
         lifecycle = new Lifecycle(context, disk, election, joining, found);
         stable = lifecycle::stable;
     }
@@ -208,27 +206,25 @@ public final class EnsembleMember {
         if (lifecycle.isExcluded()) {
             return;
         }
-        boolean isFirst = !lifecycle.isRunning();
-        if (isFirst) {
+        if (!lifecycle.isRunning()) {
             context.now = nowNanos;
             lifecycle.start();
         }
         advance(nowNanos);
-        long lateNanos = isFirst ? 0 : context.now - nextTickAt();
         context.schedule.beginTick();
         context.peers.expireGuests();
         ViewRecord view = status().view();
         context.settings.tick(view != null);
-        context.lagMeter.tick(lateNanos, view);
-        context.relapses.tick(view);
+        context.lagMeter.tick(view);
+        context.penalties.tick(view);
         election.tick();
         afterElection();
         if (lifecycle.isExcluded()) {
             return;
         }
         lifecycle.tick();
-        diskWatch.tick();
-        lifecycle.handler().tick(diskWatch.isStuck());
+        context.diskPace.tick();
+        lifecycle.handler().tick(context.diskPace.isStuck());
         context.schedule.endTick();
     }
 
@@ -318,7 +314,7 @@ public final class EnsembleMember {
         } else if (effect instanceof Effect.Install install) {
             recordStored(install.recordNumber());
         } else if (effect instanceof Effect.FlushAll flush) {
-            diskWatch.flushedAll(flush.token());
+            context.diskPace.flushedAll(flush.token());
             lifecycle.handler().logDone(effect);
             if (!lifecycle.isExcluded()) {
                 election.onFlushedAll(flush.token(), lifecycle.active());
@@ -366,7 +362,7 @@ public final class EnsembleMember {
     }
 
     private void recordStored(long number) {
-        diskWatch.stored(number);
+        context.diskPace.stored(number);
         lifecycle.recordStored(number);
     }
 

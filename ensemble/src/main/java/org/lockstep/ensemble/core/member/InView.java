@@ -14,6 +14,7 @@ import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.context.Peers;
+import org.lockstep.ensemble.core.election.HealthMonitor;
 import org.lockstep.ensemble.core.election.Succession;
 import org.lockstep.ensemble.core.election.Suspicion;
 import org.lockstep.ensemble.core.health.Verdict;
@@ -48,6 +49,10 @@ final class InView implements RoleHandler {
         beatAt = before == null ? Long.MIN_VALUE / 2 : before.beatAt;
         flushedAt = before == null ? 0 : before.flushedAt;
         deliveredAt = context.now;
+    }
+
+    HealthMonitor monitor() {
+        return suspicion.monitor();
     }
 
     Feeder feeder() {

@@ -63,9 +63,7 @@ final class Lifecycle {
     private MemberStatus status;
     private boolean firstViewHeld;
     private boolean outvoted;
-    private int exclusions;
     private long earlierWaitNanos;
-    private long liveSince;
     private long stream;
 
     Lifecycle(Context context, DiskState disk, Election election, Joining joining, Recovered found) {
@@ -113,13 +111,12 @@ final class Lifecycle {
     }
 
     void inherit(CarryOver carried) {
-        exclusions = carried.exclusions();
         earlierWaitNanos = carried.aloneNanos();
-        probation.inherit(carried);
+        context.penalties.inherit(carried.strikes());
     }
 
     CarryOver carryOver() {
-        return probation.carryOver(exclusions, outside == null ? 0 : outside.aloneNanos());
+        return new CarryOver(outside == null ? 0 : outside.aloneNanos(), context.penalties.strikesOf(context.self.serverId()));
     }
 
     Role role() {
@@ -229,7 +226,7 @@ final class Lifecycle {
     }
 
     private void goOutside(Position position) {
-        outside = new Outside(context, role, position, stream, new Links(context, exclusions), probation, this::awaitsCut);
+        outside = new Outside(context, role, position, stream, new Links(context), probation, this::awaitsCut);
         handler = new OutOfView(context, this, outside, joining);
     }
 
@@ -297,7 +294,7 @@ final class Lifecycle {
         if (active != null) {
             if (follows && named) {
                 active.checkTrim(view.trim());
-                context.relapses.viewChanged(active.record(), view);
+                context.penalties.viewChanged(active.record(), view, handler::verdictOn);
                 install(view, context.self, Effect.Base.LOG, cause);
             } else if (mayStandBy(view)) {
                 standBy(view);
@@ -366,7 +363,7 @@ final class Lifecycle {
         goOutside(active.delivered());
         outside.standBy(active.leave());
         active = null;
-        stall.watch(null);
+        stall.watch(null, null);
         context.electorate.lives(false);
         context.followElectorate();
     }
@@ -395,7 +392,7 @@ final class Lifecycle {
 
     void exclude(String why) {
         if (active != null) {
-            exclusions = Links.exclusions(exclusions, context.now - liveSince, context.options);
+            context.penalties.strike(context.self);
         }
         role.become(new Role.Excluded(), why, decided);
         active = null;
@@ -446,7 +443,6 @@ final class Lifecycle {
                 context.lagMeter.joined();
             }
             outside = null;
-            liveSince = context.now;
         } else {
             active.end(decided.trim());
         }
@@ -459,7 +455,7 @@ final class Lifecycle {
         active = new ActiveView(context, decided, own, feeder);
         InView inView = new InView(context, this, active, feeder, before);
         handler = inView;
-        stall.watch(active);
+        stall.watch(active, inView.monitor());
         feeder.viewBegan(active, !fromDisk);
         active.begin();
         if (ViewRecord.allowsStandby(decided)) {

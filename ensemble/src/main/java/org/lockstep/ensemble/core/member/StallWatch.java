@@ -1,8 +1,8 @@
 package org.lockstep.ensemble.core.member;
 
+import static java.util.Objects.requireNonNull;
 import static org.lockstep.ensemble.core.context.Obstacles.servers;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.context.Context;
+import org.lockstep.ensemble.core.election.HealthMonitor;
 import org.lockstep.ensemble.core.steady.ActiveView;
 import org.lockstep.ensemble.core.time.StallTimer;
 
@@ -26,7 +27,7 @@ final class StallWatch {
     private final Context context;
     private final StallTimer stall;
     private @Nullable ActiveView view;
-    private StallTimer[] beats = {};
+    private @Nullable HealthMonitor monitor;
     private long delivered;
     private boolean awaitsInstall;
     private boolean progressedSinceDecision = true;
@@ -36,12 +37,11 @@ final class StallWatch {
         stall = new StallTimer(context.running::now).restart();
     }
 
-    /** @param begun null if this process has left the view */
-    void watch(@Nullable ActiveView begun) {
+    /** Both are null if this process has left the view. */
+    void watch(@Nullable ActiveView begun, @Nullable HealthMonitor itsMonitor) {
         view = begun;
+        monitor = itsMonitor;
         delivered = Order.NONE;
-        beats = new StallTimer[begun == null ? 0 : begun.record().members().size()];
-        Arrays.setAll(beats, rank -> new StallTimer(context.running::now));
     }
 
     /** A new view counts as progress, unless the one before it achieved nothing either. */
@@ -58,9 +58,8 @@ final class StallWatch {
         awaitsInstall = installing;
         long sinceProgress = installing ? Long.MAX_VALUE : 0;
         if (active != null) {
-            for (int rank = 0; rank < beats.length; rank++) {
-                beats[rank].watch(active.table().heartbeat(rank), rank != active.me());
-                sinceProgress = Math.max(sinceProgress, silenceOf(rank));
+            for (int rank = 0; rank < active.record().members().size(); rank++) {
+                sinceProgress = Math.max(sinceProgress, silenceOf(active, rank));
             }
             if (active.sequencer().delivered() != delivered) {
                 delivered = active.sequencer().delivered();
@@ -75,8 +74,9 @@ final class StallWatch {
         }
     }
 
-    private long silenceOf(int rank) {
-        return beats[rank].isWaiting() ? beats[rank].nanos() : Long.MAX_VALUE;
+    private long silenceOf(ActiveView active, int rank) {
+        boolean hasStarted = rank == active.me() || active.table().hasStarted(rank);
+        return hasStarted ? requireNonNull(monitor).heartbeatSilenceNanos(rank) : Long.MAX_VALUE;
     }
 
     /** Why no write can commit, as a clause that other servers can repeat; null if writes can. */
@@ -101,7 +101,7 @@ final class StallWatch {
         long viewId = active.record().viewId();
         String obstacle =
                 context.obstacles.current().map(text -> ", because " + text).orElse("");
-        List<Integer> silent = members(active, rank -> silenceOf(rank) > context.options.failureTimeoutNanos());
+        List<Integer> silent = members(active, rank -> silenceOf(active, rank) > context.options.failureTimeoutNanos());
         if (!silent.isEmpty()) {
             return "view " + viewId + " gets no response from " + servers(silent) + ", and no other view has formed"
                     + obstacle;
@@ -109,17 +109,14 @@ final class StallWatch {
         if (active.isWedged()) {
             return "view " + viewId + " has ended, and the voters have not agreed on the next" + obstacle;
         }
-        long next = active.sequencer().firstPendingOrder();
-        List<Integer> behind = members(
-                active,
-                rank -> next != Order.NONE && active.table().flushed(rank, Order.rank(next)) < Order.index(next));
+        List<Integer> behind = members(active, requireNonNull(monitor)::lacksFsync);
         return behind.isEmpty()
                 ? "view " + viewId + " makes no progress"
                 : "the next write has not reached the disk of " + servers(behind);
     }
 
     private List<Integer> members(ActiveView active, IntPredicate ranks) {
-        return IntStream.range(0, beats.length)
+        return IntStream.range(0, active.record().members().size())
                 .filter(ranks)
                 .map(active::serverId)
                 .sorted()

@@ -1,6 +1,8 @@
 package org.lockstep.ensemble.core.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.UUID;
@@ -57,8 +59,7 @@ class HealthRulesTest {
     }
 
     @Test
-    void onlyTheLoserOfABrokenLinkFails() {
-        assertEquals(Verdict.CUT_LINK, judge(voter -> voter.losesOtherLink = true));
+    void theWinnerOfABrokenLinkDoesNotFail() {
         assertEquals(Verdict.HEALTHY, judge(voter -> {
             voter.heartbeatSilenceNanos = 2000 * MILLI;
             voter.deafNanos = 2000 * MILLI;
@@ -75,16 +76,11 @@ class HealthRulesTest {
     @Test
     void aMemberMayLagALittle() {
         assertLimit(Verdict.DISTANT, 8, (voter, nanos) -> voter.roundTripNanos = nanos);
-        assertLimit(Verdict.BUSY, 50, (voter, nanos) -> voter.harmNanos = nanos);
-        assertLimit(Verdict.BUSY, 100, (voter, nanos) -> voter.diskWaitNanos = nanos);
-        assertLimit(Verdict.BUSY, 1000, (voter, nanos) -> {
-            voter.lacksSlot = true;
-            voter.diskWaitNanos = nanos;
-        });
-        assertLimit(Verdict.BUSY, 500, (voter, nanos) -> {
+        assertLimit(Verdict.HARMFUL, 50, (voter, nanos) -> voter.harmNanos = nanos);
+        assertLimit(Verdict.HUNG_DISK, 100, (voter, nanos) -> voter.diskWaitNanos = nanos);
+        assertLimit(Verdict.DEAF, 500, (voter, nanos) -> {
             voter.lacksSlot = true;
             voter.slotWaitNanos = nanos;
-            voter.unansweredNanos = nanos;
         });
     }
 
@@ -94,7 +90,7 @@ class HealthRulesTest {
 
         assertLimit(Verdict.STALLED, 320, HealthRulesTest::stall);
         assertLimit(Verdict.DISTANT, 51, (voter, nanos) -> voter.roundTripNanos = nanos);
-        assertLimit(Verdict.BUSY, 520, (voter, nanos) -> voter.harmNanos = nanos);
+        assertLimit(Verdict.HARMFUL, 520, (voter, nanos) -> voter.harmNanos = nanos);
     }
 
     @Test
@@ -111,6 +107,18 @@ class HealthRulesTest {
             voter.isMember = false;
             voter.hasRelapsed = true;
         }));
+    }
+
+    @Test
+    void aSickStandbyIsBetterOnlyThanADiskThatHasHungForAFailureTimeout() {
+        Observation member = new Observation();
+        member.baseline = others;
+        member.diskWaitNanos = 500 * MILLI;
+        member.silenceNanos = 500 * MILLI;
+        assertTrue(HealthRules.isWorthReplacing(member, false));
+        assertFalse(HealthRules.isWorthReplacing(member, true));
+        member.diskWaitNanos = 1001 * MILLI;
+        assertTrue(HealthRules.isWorthReplacing(member, true));
     }
 
     @Test

@@ -132,11 +132,11 @@ public enum PlantedBug {
     DELAYS_NOT_ADDED_UP(edit("context/LagMeter", "voter.harmNanos = server.harm;", ""),
             edit("health/HealthRules", "outsider.unansweredNanos >", "0 >")),
     FREEZES_ARE_HICCUPS(edit("context/LagMeter", "server.forgetDelays();", "")),
-    DEAF_MEMBER_TOLERATED(edit("health/HealthRules", " || receivesNothing(voter, others)", "")),
-    RESTART_CLEARS_FAILED_JOINS(edit("context/Peers", "peer.member = from;", "peer.member = from; peer.forgetFailedJoins();")),
-    RELAPSE_RETURNS_SOON(edit("context/Relapses", "RELAPSE_FACTOR = 16", "RELAPSE_FACTOR = 1")),
+    DEAF_MEMBER_TOLERATED(edit("health/HealthRules", "if (receivesNothing(voter, others))", "if (false)")),
+    RESTART_CLEARS_FAILED_JOINS(edit("context/Peers", "peer.member = from;", "peer.member = from; context.penalties.joined(from.serverId());")),
+    RELAPSE_RETURNS_SOON(edit("context/Penalties", "RELAPSE_FACTOR = 16", "RELAPSE_FACTOR = 1")),
     /** Only the sick server itself counts its departures. */
-    CRASH_CLEARS_RECORD(edit("election/HealthMonitor", "context.relapses.keepsOut(serverId, view.record())", "false")),
+    CRASH_CLEARS_RECORD(edit("election/HealthMonitor", "context.penalties.keepsOut(serverId, view.record())", "false")),
     /** A voter that has relapsed stays out although the view needs it. */
     RELAPSED_SPARE_REFUSED(edit("following/Outside", "if (probe.works())", "if (probe.works() && probation.reason() != StandbyReason.RELAPSED)")),
     LOW_DISK_STAYS_MEMBER(edit("context/LagReports", "context.lowDisk.leavesView()", "false")),

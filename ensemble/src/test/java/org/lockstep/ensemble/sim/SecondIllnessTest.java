@@ -1,0 +1,86 @@
+package org.lockstep.ensemble.sim;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.lockstep.ensemble.sim.SimConfig.MILLI;
+import static org.lockstep.ensemble.sim.SimConfig.SECOND;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.ensemble.core.member.PlantedBug;
+
+/** One server loses packets, and then another one has trouble too. */
+@Tag("slow")
+class SecondIllnessTest {
+    private static final long SEEDS = Long.getLong("sim.secondIllnessSeeds", 4);
+    /** Each of the two may leave, return once, and leave again. */
+    private static final int VIEW_CHANGES_MAX = 6;
+
+    private static Outage withSickStandby3() {
+        Outage outage = Outage.withManyClients(1, 3);
+        outage.sickness.spoilLinks(3, LinkQuality.LOSSY, Long.MAX_VALUE);
+        outage.runUntil(() -> outage.node(1).standbys().get(3) == StandbyReason.RELAPSED);
+        return outage;
+    }
+
+    @Test
+    void aShortDiskStallDoesNotBringInASickStandby() {
+        stallForHalfASecond();
+    }
+
+    @Tag("planted")
+    @Test
+    void theSimulatorFindsASickStandbyThatStepsInAtOnce() {
+        SourceEdit bug = PlantedBug.edit(
+                "health/HealthRules", "member.diskWaitNanos > others.options()", "Long.MAX_VALUE > others.options()");
+        new PlantedCore(List.of(bug)).assertFinds("the view changed", SecondIllnessTest::stallForHalfASecond);
+    }
+
+    private static void stallForHalfASecond() {
+        Outage outage = withSickStandby3();
+        long before = outage.views();
+        outage.node(2).setFsyncNanos(500 * MILLI);
+        outage.runFor(100 * MILLI);
+        outage.node(2).setFsyncNanos(MILLI / 2);
+        outage.runFor(5 * SECOND);
+        Checker.require(outage.views() == before, "the view changed %d times", outage.views() - before);
+    }
+
+    @Test
+    void aSickStandbyStillReplacesAMemberWhoseDiskHangs() {
+        Outage outage = withSickStandby3();
+        outage.node(2).stickDisk();
+        outage.requireWrites(1500 * MILLI, 3 * SECOND);
+        assertEquals(List.of(1, 3), outage.members());
+    }
+
+    @Test
+    void twoLossyVotersOfFiveBothLeave() {
+        LongStream.rangeClosed(1, SEEDS)
+                .parallel()
+                .forEach(seed -> assertDoesNotThrow(() -> losePacketsAtTwo(seed), "seed " + seed));
+    }
+
+    /** All five share a busy host, so each also pauses now and then. */
+    static void losePacketsAtTwo(long seed) {
+        Outage outage = Outage.withManyClients(seed, 5);
+        IntStream.rangeClosed(1, 5).forEach(id -> outage.sickness.hiccup(id, 40 * MILLI, 700 * MILLI, Long.MAX_VALUE));
+        outage.runFor(10 * SECOND);
+        List<Integer> sick =
+                List.of(1 + Math.floorMod(seed, 5), 1 + Math.floorMod(seed + 1 + Math.floorMod(seed / 5, 4), 5));
+        long before = outage.views();
+        sick.forEach(id -> outage.sickness.spoilLinks(id, LinkQuality.LOSSY, Long.MAX_VALUE));
+        outage.runFor(50 * SECOND);
+        long changes = outage.views() - before;
+        Checker.require(
+                changes <= VIEW_CHANGES_MAX && outage.members().stream().noneMatch(sick::contains),
+                "servers %s are lossy, and after %d view changes the members are %s",
+                sick,
+                changes,
+                outage.members());
+    }
+}
