@@ -15,7 +15,7 @@ import org.lockstep.ensemble.core.health.Verdict;
  * pauses all writes, whereas a standby costs the others nothing. The rules are in docs/internals/protocol.md.
  *
  * <p>A voter keeps its own penalty, and the members keep it too, so that a crash does not clear it. No penalty keeps
- * out a voter that the view needs.
+ * out a voter that the view needs (rule P7).
  */
 @NullMarked
 public final class Penalties {
