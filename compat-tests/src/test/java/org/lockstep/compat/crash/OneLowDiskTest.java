@@ -53,6 +53,7 @@ class OneLowDiskTest {
     private static final int LOW_MEGABYTES = 50;
     private static final int EXHAUSTED_MEGABYTES = 14;
     private static final int FULL_MEGABYTES = 3;
+    private static final long MORE_THAN_ANY_DISK = 1L << 50;
     private static final int TIMEOUT_MILLIS = 120_000;
     private static final String STOPPED = "its disk is too full";
 
@@ -89,6 +90,47 @@ class OneLowDiskTest {
         Await.view(first, "1,3");
         deleteOne();
         assertTrue(reserveFileMegabytes() > 0, "nothing is left for a start");
+        assertHasAllZnodes();
+    }
+
+    @Test
+    @Tag("release")
+    void aVoterThatTheDataHasOutgrownSurvivesTheOthersRestartsAndItsOwn() throws Exception {
+        start(0, options -> {});
+        ServerProcess second = ensemble.server(1);
+        long fileMegabytes = reserveFileMegabytes();
+        leaveFree(EXHAUSTED_MEGABYTES);
+        createUntilStopped();
+        grow(LOW_MEGABYTES); // more than fits with the reserve file
+
+        second.kill();
+        Await.logged(sick, "Writes need this server, but its disk has no space");
+        ensemble.options().get(1).set("diskReserveBytes", Long.toString(MORE_THAN_ANY_DISK));
+        second.start();
+        Await.view(first, "1,2");
+        sync(client);
+        Await.until(sick, () -> !tryCreate());
+        assertEquals(fileMegabytes, reserveFileMegabytes(), sick::logTail);
+
+        for (int i = 0; i < 2; i++) {
+            sick.kill();
+            sick.launch();
+            Await.until(sick, () -> sick.status("Cause: ").contains(STOPPED));
+            deleteOne();
+            assertTrue(disk.freeBytes() > EXHAUSTED_MEGABYTES << 20, sick::logTail);
+            assertEquals(fileMegabytes / 4, reserveFileMegabytes(), sick::logTail);
+        }
+
+        first.stop();
+        second.stop();
+        first.launch();
+        second.start();
+        deleteOne();
+        Await.until(sick, () -> sick.status("Cause: ").contains(STOPPED));
+        assertTrue(disk.freeBytes() > EXHAUSTED_MEGABYTES << 20, sick::logTail);
+
+        freeSpace();
+        Await.until(sick, sick::isServing);
         assertHasAllZnodes();
     }
 

@@ -225,8 +225,9 @@ public final class Frontend implements ViewListener {
         diskLevel = value;
     }
 
-    /** This server's disk has another level, which the other servers must learn before their next writes. */
+    /** This server's disk has another level, or a new process does not know it yet. The others must learn it before their next writes. */
     public void diskLevelChanged() {
+        fullDisks.repeatNow();
         fullDisks.tick(diskLevel.get(), isServing());
     }
 

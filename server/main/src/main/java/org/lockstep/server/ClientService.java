@@ -87,7 +87,7 @@ final class ClientService {
         main.spinWhile(() -> frontend.hasSoleClient() || replica.status().hasLoneRequests());
         frontend.setSendQueue(SendQueue::bytes);
         replica.lowDisk().connect(room::freeSpace, frontend::isOtherDiskLow, frontend::diskLevelChanged);
-        replica.lowDisk().setReserveFileListener(room::setReserveFileReleased);
+        replica.lowDisk().setReserveFileListener(room::setReserveFileUse);
         frontend.setDiskLevel(replica.lowDisk()::level);
         room.setLevelListener(this::diskLevelChanged);
         frontend.setDeliveryListener(room::noteWrite);

@@ -14,9 +14,11 @@ import java.util.stream.Stream;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.DiskSpace;
 import org.lockstep.files.FreeBytes;
+import org.lockstep.files.ReserveFile;
 import org.lockstep.files.VolumeSizes;
 import org.lockstep.replica.disk.FlushWatch;
 import org.lockstep.replica.space.FreeSpace;
+import org.lockstep.replica.space.ReserveFileUse;
 import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.store.StateStore;
 import org.slf4j.Logger;
@@ -102,9 +104,8 @@ final class DiskRoom implements AutoCloseable {
         levelListener = listener;
     }
 
-    /** See {@link ReserveKeeper#setReleased}. */
-    void setReserveFileReleased(boolean released) {
-        reserveKeeper.setReleased(released);
+    void setReserveFileUse(ReserveFileUse use) {
+        reserveKeeper.setUse(use);
     }
 
     boolean isLow() {
@@ -196,7 +197,15 @@ final class DiskRoom implements AutoCloseable {
         space = store.updateDiskSpace(FreeBytes.at(data.path()), FreeBytes.at(data.logPath()), reserve,
                 ephemerals.getAsInt(), Math.max(1, servers.getAsInt()));
         DiskLevel level = space.isCritical() ? DiskLevel.CRITICAL : space.isLow() ? DiskLevel.LOW : DiskLevel.NORMAL;
-        freeSpace = new FreeSpace(level, space.leastBytes(), space.unclaimedBytes(), reserve);
+        long releasableBytes = 0;
+        long releasedBytes = 0;
+        for (Path directory : directories) {
+            ReserveFile file = new ReserveFile(directory.getParent());
+            releasableBytes += file.releasableBytes(reserveBytes.getAsLong());
+            releasedBytes += file.missingBytes(reserveBytes.getAsLong());
+        }
+        freeSpace = new FreeSpace(level, space.leastBytes(), space.unclaimedBytes(), reserve, space.stateOnlyBytes(), releasableBytes,
+                releasedBytes);
         usedPercent = volumes.usedPercent(space);
         logChange(before, space);
     }

@@ -11,6 +11,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.FreeBytes;
 import org.lockstep.files.ReserveFile;
+import org.lockstep.replica.space.ReserveFileUse;
 
 /** Writes a {@link ReserveFile} into each directory in the background, and restores it after it has been used. */
 @NullMarked
@@ -31,7 +32,7 @@ final class ReserveKeeper implements AutoCloseable {
     private final Map<Path, ReserveFile> files = new HashMap<>();
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread = new Thread(this::run, "lockstep-disk-reserve");
-    private volatile boolean isReleased;
+    private volatile ReserveFileUse use = ReserveFileUse.KEEP;
 
     /** @param keptBytes what must stay free on a directory's disk */
     ReserveKeeper(List<Path> directories, LongSupplier diskReserveBytes, ToLongFunction<Path> keptBytes) {
@@ -47,9 +48,8 @@ final class ReserveKeeper implements AutoCloseable {
         wakeUps.release();
     }
 
-    /** While this is set, the files give up most of their space and do not grow. */
-    void setReleased(boolean released) {
-        isReleased = released;
+    void setUse(ReserveFileUse next) {
+        use = next;
         wake();
     }
 
@@ -62,10 +62,11 @@ final class ReserveKeeper implements AutoCloseable {
                         files.computeIfAbsent(directory, ReserveFile::new);
                     }
                 }
-                if (isReleased) {
+                if (use == ReserveFileUse.RELEASE) {
                     directories.forEach(each -> new ReserveFile(each).releaseForCatchUp(diskReserveBytes.getAsLong()));
                 }
-                if (!isReleased && ReserveFile.adjustAll(files.values(), diskReserveBytes.getAsLong(), keptBytes)) {
+                if (use == ReserveFileUse.GROW
+                        && ReserveFile.adjustAll(files.values(), diskReserveBytes.getAsLong(), keptBytes)) {
                     boolean canWait = directories.stream().allMatch(each -> FreeBytes.at(each) >= AMPLE_BYTES);
                     Thread.sleep(canWait ? AMPLE_STEP_PAUSE_MILLIS : STEP_PAUSE_MILLIS);
                 } else if (wakeUps.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {

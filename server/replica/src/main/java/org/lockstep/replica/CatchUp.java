@@ -26,6 +26,7 @@ import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.loop.FailStop;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.replica.settings.ReplicaOptions;
+import org.lockstep.replica.space.Headroom;
 import org.lockstep.replica.space.SmallerStateCopy;
 import org.lockstep.replica.stats.ReplicaMetrics;
 
@@ -48,6 +49,7 @@ final class CatchUp implements SmallerStateCopy.Transfers {
     private final ReplicaMetrics metrics;
     private final FailStop fatal;
     private final CatchUpReports reports;
+    private final Headroom headroom;
     private @Nullable StateTransfers states;
 
     CatchUp(
@@ -76,7 +78,12 @@ final class CatchUp implements SmallerStateCopy.Transfers {
         this.metrics = metrics;
         this.fatal = fatal;
         reports = new CatchUpReports(notes, loop::nanoTime);
+        headroom = new Headroom(current);
         notes.setCatchUpListener(pacing::onReport);
+    }
+
+    Headroom headroom() {
+        return headroom;
     }
 
     /** A new incarnation begins with the state at {@code applied}. Returns where it stores what it follows. */
@@ -84,6 +91,7 @@ final class CatchUp implements SmallerStateCopy.Transfers {
         reports.reset();
         return new FollowedCopy(
                 log,
+                headroom,
                 checkpoints::durableState,
                 applied,
                 checkpoints::request,

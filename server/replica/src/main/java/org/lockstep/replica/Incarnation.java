@@ -206,7 +206,7 @@ final class Incarnation implements TransportListener, Effect.Families {
 
     @Override
     public void onMessage(MemberId from, Message message) {
-        if (!over && message instanceof Message.Feed feed && !takesFeeds()) {
+        if (!over && message instanceof Message.Feed feed && !(takesFeeds() && followed.admits(feed))) {
             core.handle(new Input.SkippedFeed(from, feed));
         } else if (!over) {
             if (message instanceof Message.Follow && network.transfers() != null && isLive()) {

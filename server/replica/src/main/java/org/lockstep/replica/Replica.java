@@ -38,7 +38,7 @@ import org.lockstep.replica.replay.Replay;
 import org.lockstep.replica.settings.ReplicaOptions;
 import org.lockstep.replica.settings.ReplicaSettings;
 import org.lockstep.replica.space.LowDiskPolicy;
-import org.lockstep.replica.space.SmallerStateCopy;
+import org.lockstep.replica.space.StateSizes;
 import org.lockstep.replica.stats.ReplicaMetrics;
 import org.lockstep.replica.view.CurrentView;
 import org.lockstep.replica.view.Departure;
@@ -146,7 +146,7 @@ public final class Replica {
         Departure departure = new Departure(loop, () -> !current.get().isOver() && current.core().status().isChangingView());
         WriteStall stall = new WriteStall(current, view, settings, loop::nanoTime, log::blockedAt);
         lowDisk = new LowDiskPolicy(current, settings, stall::isReportedBy, this::submitMarker, loop::nanoTime,
-                new SmallerStateCopy(state, applier::applied, settings, catchUp));
+                catchUp.headroom(), new StateSizes(state, applier::applied, settings), catchUp);
         SkewLog skewLog = new SkewLog();
         Incarnations.Factory factory = (owner, core, followed) -> {
             SlotDelivery delivery = new SlotDelivery(loop, current, applier, view, requests, own, barriers, checkpoints, held, catchUp,

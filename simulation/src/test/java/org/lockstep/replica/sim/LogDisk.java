@@ -212,6 +212,15 @@ final class LogDisk {
         return deletedLast[rank];
     }
 
+    /** The disk space of the slots, with those of the copy. */
+    long bytes() {
+        return bytesOf(main) + bytesOf(tail) + copy.bytes();
+    }
+
+    static long bytesOf(Map<Position, Slot> slots) {
+        return slots.values().stream().mapToLong(slot -> slot.payload().length).sum();
+    }
+
     /** Everything that was secured, by place. */
     TreeMap<Position, Slot> order() {
         TreeMap<Position, Slot> all = new TreeMap<>(main);

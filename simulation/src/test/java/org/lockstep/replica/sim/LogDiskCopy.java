@@ -33,6 +33,10 @@ final class LogDiskCopy {
         return upTo;
     }
 
+    long bytes() {
+        return LogDisk.bytesOf(slots) + LogDisk.bytesOf(stagedSlots);
+    }
+
     private long stagedFor() {
         return staged.isEmpty() ? 0 : staged.get(0).viewId();
     }

@@ -5,7 +5,7 @@ import static org.lockstep.replica.sim.World.MILLI;
 import static org.lockstep.replica.sim.World.SECOND;
 
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,22 +54,21 @@ class LowStandInTest {
     private static Void cutLinksThenCrash(Simulation simulation, boolean survivorRestarts) {
         World world = simulation.world();
         Machine low = simulation.machine(3);
-        AtomicBoolean released = new AtomicBoolean();
-        low.replica().lowDisk().setReserveFileListener(needed -> released.compareAndSet(false, needed));
+        BooleanSupplier released = low.volume()::hasReleasedReserveFile;
         low.setFreeDisk(FreeDisk.EXHAUSTED);
         Network network = simulation.network();
         for (Runnable step : List.<Runnable>of(() -> network.cut(2, 3), () -> network.isolate(3), network::heal)) {
             world.runUntil(world.now() + 5 * SECOND);
             step.run();
         }
-        require(!world.runTo(released::get, 5 * SECOND), "a broken link has cost the reserve file");
+        require(!world.runTo(released, 5 * SECOND), "a broken link has cost the reserve file");
 
         simulation.machine(2).kill(false);
         if (survivorRestarts) {
             simulation.machine(1).kill(false);
             simulation.machine(1).start();
         }
-        require(world.runTo(released::get, 8 * SECOND), "the reserve file stays unused%n%s", simulation);
+        require(world.runTo(released, 8 * SECOND), "the reserve file stays unused%n%s", simulation);
         return null;
     }
 

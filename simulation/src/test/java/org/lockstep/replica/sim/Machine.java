@@ -17,6 +17,7 @@ final class Machine {
     private final SimConfig config;
     private final int serverId;
     private final SimDirectory directory;
+    private final Volume volume;
     private final SimConfigFiles configFiles;
     private SimHost host;
     private SimHost stopping;
@@ -32,8 +33,6 @@ final class Machine {
     private long wallNanos;
     private long stateReadsHangUntil;
     private long stateIsSlowUntil;
-    private FreeDisk freeDisk = FreeDisk.AMPLE;
-    private boolean hasHadLowDisk;
     private boolean dead;
     /** Pages whose flush has failed are at risk until the next view is installed, so the power often fails in between. */
     private boolean powerFailsSoon;
@@ -44,6 +43,7 @@ final class Machine {
         this.config = config;
         this.serverId = serverId;
         this.directory = new SimDirectory(simulation, config, this);
+        this.volume = new Volume(simulation, this);
         this.configFiles = new SimConfigFiles(config, serverId);
         this.observer = serverId > config.voters();
         this.diskNanos = config.flushNanos();
@@ -98,16 +98,11 @@ final class Machine {
     }
 
     void setFreeDisk(FreeDisk value) {
-        freeDisk = value;
-        hasHadLowDisk |= value != FreeDisk.AMPLE;
+        volume.leaveFree(value.bytes);
     }
 
-    FreeDisk freeDisk() {
-        return freeDisk;
-    }
-
-    boolean hasHadLowDisk() {
-        return hasHadLowDisk;
+    Volume volume() {
+        return volume;
     }
 
     long restartGraceNanos() {

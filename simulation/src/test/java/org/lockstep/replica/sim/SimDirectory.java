@@ -1,5 +1,6 @@
 package org.lockstep.replica.sim;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -152,7 +153,9 @@ final class SimDirectory implements Storage, OwnerRecord {
             simulation.world().trace(machine.serverId(), "deletes its state", 0);
             discardsState = false;
             wipe(false);
+            machine.volume().stateDiscarded();
         }
+        machine.volume().open(imported != null);
         if (hasPeers && stateCondemned) {
             replaceState("it was condemned");
         }
@@ -210,6 +213,7 @@ final class SimDirectory implements Storage, OwnerRecord {
             throw new StateDoesNotFitException(
                     "the disk is too small", header, knowsSize, () -> knowsSize || fitsTwoStates);
         }
+        machine.volume().beginImport(header, simulation.offeredBytes().get(ByteBuffer.wrap(header)));
         return StateDisk.copyIn(header, machine.process(), whole -> imported = whole);
     }
 
@@ -221,7 +225,7 @@ final class SimDirectory implements Storage, OwnerRecord {
     @Override
     public void activateImport() {
         stored = Objects.requireNonNull(imported);
-        imported = null;
+        discardImport();
         stateDamaged = false;
         copies++;
         simulation.world().trace(machine.serverId(), "uses the state it copied", 0);
@@ -230,6 +234,7 @@ final class SimDirectory implements Storage, OwnerRecord {
     @Override
     public void discardImport() {
         imported = null;
+        machine.volume().endImport();
     }
 
     @Override

@@ -50,10 +50,11 @@ final class SimFrontend {
                 simulation.config().seed() % TIGHT_SEEDS == 0, machine.overrides.budgets);
         frontend.setOutages(backend.replica().status().outages());
         if (simulation.network().knowsLowDiskPolicy(machine.serverId())) {
-            backend.replica().lowDisk().connect(() -> machine.freeDisk().space, frontend::isOtherDiskLow, frontend::diskLevelChanged);
+            backend.replica().lowDisk().connect(machine.volume()::freeSpace, frontend::isOtherDiskLow, frontend::diskLevelChanged);
+            backend.replica().lowDisk().setReserveFileListener(machine.volume()::setReserveFileUse);
             frontend.setDiskLevel(backend.replica().lowDisk()::level);
         } else {
-            frontend.setDiskLevel(() -> machine.freeDisk().space.level());
+            frontend.setDiskLevel(() -> machine.volume().freeSpace().level());
         }
         this.door = new SimDoor(loop, Proxies.of(Reception.class, this::receive));
         if (backend.reconfig() != null) {

@@ -106,6 +106,7 @@ final class SimLog implements MemberLog {
                 disk.write(slot);
             }
         }
+        process.machine().volume().written();
         onFiles(log -> log.secure(slots));
     }
 
@@ -221,15 +222,24 @@ final class SimLog implements MemberLog {
     public void copy(LogRange range) {
         use();
         inMain(log -> log.copy(range));
-        disk.copy.append(range);
+        catchUp(range, () -> disk.copy.append(range));
     }
 
     @Override
     public void stage(ViewRecord value, LogRange range, boolean whole) {
         step(() -> {
             inMain(log -> log.stage(value, range, whole));
-            disk.copy.stage(value, range, whole);
+            catchUp(range, () -> disk.copy.stage(value, range, whole));
         });
+    }
+
+    private void catchUp(LogRange range, Runnable write) {
+        Volume volume = process.machine().volume();
+        if (!range.slots().isEmpty()) {
+            volume.beforeCatchUp();
+        }
+        write.run();
+        volume.written();
     }
 
     @Override

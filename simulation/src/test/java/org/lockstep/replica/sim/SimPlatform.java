@@ -103,7 +103,8 @@ final class SimPlatform implements Platform, PeerNetwork {
         SimStateFile.start(process, replica, machine.stored());
         SimFrontend frontend = new SimFrontend(simulation, machine, process, backend);
         machine.attached(backend, frontend);
-        replica.setRoomIsScarce(() -> config.seed() % SCARCE_ROOM_SEEDS == 0);
+        replica.setRoomIsScarce(() -> config.seed() % SCARCE_ROOM_SEEDS == 0
+                || machine.volume().diskSpace().isExhausted());
         simulation.settings().configure(machine.serverId(), replica);
         return frontend.viewListener();
     }

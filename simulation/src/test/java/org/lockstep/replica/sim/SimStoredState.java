@@ -1,5 +1,6 @@
 package org.lockstep.replica.sim;
 
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.node.host.StoredState;
@@ -43,7 +44,14 @@ record SimStoredState(Simulation simulation, Machine machine, StateDisk stored) 
 
             @Override
             public long extraLogBytesMax() {
-                return machine.directory().extraLogBytesMax();
+                return Math.min(
+                        machine.directory().extraLogBytesMax(),
+                        machine.volume().diskSpace().extraLogBytesMax());
+            }
+
+            @Override
+            public long changeBytesMax() {
+                return machine.volume().diskSpace().changeBytesMax();
             }
         };
         store = machine.overrides.store.apply(store);
@@ -57,11 +65,15 @@ record SimStoredState(Simulation simulation, Machine machine, StateDisk stored) 
             machine.disk().files.mayRefuseState();
         }
         stored.write(checkpoint);
+        machine.volume().written();
         machine.maybeCrash();
     }
 
     @Override
     public @Nullable OutgoingState export(int chunkBytes, long growthBytesMax) {
+        if (stored.mark() != null) {
+            simulation.offeredBytes().put(ByteBuffer.wrap(stored.mark()), stored.bytes());
+        }
         return stored.copyOut();
     }
 

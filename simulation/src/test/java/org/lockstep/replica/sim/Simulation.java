@@ -3,9 +3,12 @@ package org.lockstep.replica.sim;
 import static org.lockstep.replica.sim.SimulationFailure.require;
 
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -34,6 +37,7 @@ final class Simulation {
     private final Machine[] machines;
     private final List<Client> clients = new ArrayList<>();
     private final SessionLifetimes lifetimes = new SessionLifetimes(this);
+    private final Map<ByteBuffer, Long> offeredBytes = new HashMap<>();
     private long demotions;
     private boolean isAwaitingWhole;
     private boolean hasAllDisks;
@@ -171,7 +175,12 @@ final class Simulation {
     }
 
     boolean hasHadLowDisk() {
-        return Arrays.stream(machines).skip(1).anyMatch(Machine::hasHadLowDisk);
+        return Arrays.stream(machines).skip(1).map(Machine::volume).anyMatch(Volume::hasHadSize);
+    }
+
+    /** The size of each state that was offered to another server, by its mark. A real header includes it. */
+    Map<ByteBuffer, Long> offeredBytes() {
+        return offeredBytes;
     }
 
     boolean usesRealLog() {

@@ -35,6 +35,7 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
     private final NodeCodec codec = new NodeCodec();
     private final Map<String, Long> lastWrites = new HashMap<>();
     private long writes;
+    private long nodeBytes;
     private byte[] mark;
     private boolean complete;
     private byte[] contentDigest;
@@ -115,6 +116,11 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
         }
     }
 
+    /** The disk space of the znodes. */
+    long bytes() {
+        return nodeBytes;
+    }
+
     /** How many znodes have been written so far. */
     long writes() {
         return writes;
@@ -127,11 +133,8 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
 
     private void put(String path, byte[] bytes) {
         lastWrites.put(path, ++writes);
-        if (bytes == null) {
-            nodes.remove(path);
-        } else {
-            nodes.put(path, bytes);
-        }
+        byte[] old = bytes == null ? nodes.remove(path) : nodes.put(path, bytes);
+        nodeBytes += (bytes == null ? 0 : bytes.length) - (old == null ? 0 : old.length);
         if (path.length() > 1) {
             TreeSet<String> names = children.computeIfAbsent(Paths.parentOf(path), parent -> new TreeSet<>());
             if (bytes == null) {
@@ -264,6 +267,7 @@ final class StateDisk implements StateBase, Checkpoint.Sink {
         other.nodes.putAll(nodes);
         children.forEach((parent, names) -> other.children.put(parent, new TreeSet<>(names)));
         tables.forEach((table, entries) -> other.tables.get(table).putAll(entries));
+        other.nodeBytes = nodeBytes;
         other.mark = mark;
         other.complete = complete;
         other.contentDigest = contentDigest;

@@ -85,6 +85,11 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
         return Math.min(stateBytes, logBytes);
     }
 
+    /** The space beyond {@link #leastBytes} that znodes can use, but the log cannot. */
+    public long stateOnlyBytes() {
+        return stateBytes - leastBytes() + usage.reusableBytes();
+    }
+
     /** The claims on the state's disk. They use the space inside {@code state.mdb} first. */
     public long claimedBytes() {
         return Math.max(0, usage.claimedBytes() - usage.reusableBytes());
@@ -183,6 +188,14 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
     /** The free space that must be left beside another server's state while it is received. */
     public long transferMarginBytes() {
         return Math.max(MIN_MARGIN_BYTES, floorBytes());
+    }
+
+    /**
+     * The same for a state that would fit only in place of this server's own. It is more, because the copy that is
+     * offered after the deletion is a newer one, and may be larger.
+     */
+    public long replacementMarginBytes() {
+        return 2 * transferMarginBytes();
     }
 
     /** The size of the {@link ReserveFile} on a large disk. */

@@ -76,18 +76,28 @@ public final class ReserveFile {
 
     /** Gives up as much as a start would, but only once: the rest stays for a start. */
     public void releaseForCatchUp(long diskReserveBytes) {
-        long fullBytes = allowedBytes(diskReserveBytes);
-        long keptBytes = fullBytes - DiskSpace.startBytes(fullBytes);
-        long released = file.length() - keptBytes;
-        if (released < STEP_BYTES) {
+        long released = releasableBytes(diskReserveBytes);
+        if (released == 0) {
             return;
         }
         try (RandomAccessFile out = new RandomAccessFile(file, "rw")) {
-            truncate(out, keptBytes);
+            truncate(out, out.length() - released);
             LOG.warn("Writes need this server: released {} kB of {} in order to catch up", released >> 10, file);
         } catch (IOException e) {
             LOG.warn("Cannot resize {}: {}", file, e.getMessage());
         }
+    }
+
+    /** What {@link #releaseForCatchUp} would free now. */
+    public long releasableBytes(long diskReserveBytes) {
+        long fullBytes = allowedBytes(diskReserveBytes);
+        long bytes = file.length() - (fullBytes - DiskSpace.startBytes(fullBytes));
+        return bytes < STEP_BYTES ? 0 : bytes;
+    }
+
+    /** How much the file lacks of its full size. */
+    public long missingBytes(long diskReserveBytes) {
+        return Math.max(0, allowedBytes(diskReserveBytes) - file.length());
     }
 
     private long allowedBytes(long diskReserveBytes) {

@@ -3,6 +3,7 @@ package org.lockstep.store;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataFiles;
+import org.lockstep.files.DiskSpace;
 import org.lockstep.files.FreeBytes;
 import org.lockstep.state.IncomingState;
 import org.lockstep.state.StateDoesNotFitException;
@@ -20,19 +21,21 @@ final class GuardedImport implements IncomingState {
     private final byte[] mark;
     private final long announcedBytes;
     private final long marginBytes;
+    private final long extraMarginBytes;
     private final long ownBytes;
     private final IncomingState target;
 
     /**
-     * @param marginBytes what must stay free
+     * @param space says what must stay free
      * @param ownBytes what deleting this server's own state would free
      * @throws StateDoesNotFitException also from {@link #write}
      */
-    GuardedImport(DataFiles directory, byte[] header, long marginBytes, long ownBytes, Supplier<IncomingState> open) {
+    GuardedImport(DataFiles directory, byte[] header, DiskSpace space, long ownBytes, Supplier<IncomingState> open) {
         this.directory = directory;
         this.mark = StateChunks.Header.decode(header).mark();
         this.announcedBytes = StateChunks.Header.sizeIn(header);
-        this.marginBytes = marginBytes;
+        this.marginBytes = space.transferMarginBytes();
+        this.extraMarginBytes = space.replacementMarginBytes() - marginBytes;
         this.ownBytes = ownBytes;
         StateFiles.discardReceived(directory);
         if (announcedBytes + marginBytes > freeBytes()) {
@@ -62,7 +65,8 @@ final class GuardedImport implements IncomingState {
         String message = "the copy needs " + (announcedBytes == 0 ? "at least " : "")
                 + (neededBytes + MEBIBYTE - 1) / MEBIBYTE + " MB of free space in " + directory.path() + ", but only "
                 + freeBytes / MEBIBYTE + " MB are free";
-        boolean fitsInstead = announcedBytes > 0 && ownBytes > 0 && neededBytes - ownBytes <= freeBytes;
+        boolean fitsInstead =
+                announcedBytes > 0 && ownBytes > 0 && neededBytes - ownBytes + extraMarginBytes <= freeBytes;
         return new StateDoesNotFitException(
                 message, mark, fitsInstead, () -> announcedBytes > 0 || freeBytes() >= neededBytes);
     }

@@ -189,7 +189,7 @@ public final class StateStore implements Store {
         return new GuardedImport(
                 directory,
                 header,
-                diskSpace.transferMarginBytes(),
+                diskSpace,
                 ownBytes,
                 () -> StateFiles.openImport(directory, options, limits, header));
     }

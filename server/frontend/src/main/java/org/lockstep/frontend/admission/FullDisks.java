@@ -55,6 +55,11 @@ public final class FullDisks {
         }
     }
 
+    /** Makes the next {@link #tick} report a low level again, however recent the last report is. */
+    public void repeatNow() {
+        saidMillis = clock.nowMillis() - SAID_AGAIN_MILLIS;
+    }
+
     private void forgetWhoIsGone(long now) {
         for (var all = heardMillis.entrySet().iterator(); all.hasNext();) {
             var heard = all.next();

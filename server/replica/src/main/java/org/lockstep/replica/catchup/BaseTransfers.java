@@ -178,7 +178,11 @@ public final class BaseTransfers {
         });
     }
 
+    /** Without space for the base, this server stays silent. The coordinator then goes on without it if it can, or asks again. */
     private void fetch() {
+        if (!followed.space().mayFetchBase()) {
+            return;
+        }
         staging = newest;
         wantedAt = loop.nanoTime();
         Position end = lastStagingFailed ? null : followed.holdForStaging();
@@ -330,7 +334,7 @@ public final class BaseTransfers {
             return null;
         }
         receiver = new BaseReceiver(loop, log, staging.value(), followed.unwrittenUpTo(head.from()), head.from(), slotBytesMax, stream,
-                this::onStaged);
+                followed.space().beginBase(), this::onStaged);
         return receiver;
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.MemberLog;
+import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -22,6 +23,7 @@ public final class FollowedCopy {
     private static final long WAITING_BYTES_MAX = 64 << 20;
 
     private final LogSide log;
+    private final CatchUpSpace space;
     private final Supplier<Position> durableState;
     private final Runnable checkpoint;
     private final long waitingBytesMax;
@@ -43,12 +45,23 @@ public final class FollowedCopy {
      * @param checkpoint has the state written as it stands
      * @param heapShareBytes the share of the heap that slots may take while they wait for the log
      */
-    public FollowedCopy(LogSide log, Supplier<Position> durableState, Position applied, Runnable checkpoint, long heapShareBytes) {
+    public FollowedCopy(LogSide log, CatchUpSpace space, Supplier<Position> durableState, Position applied, Runnable checkpoint,
+            long heapShareBytes) {
         this.waitingBytesMax = Math.min(WAITING_BYTES_MAX, heapShareBytes);
         this.log = log;
+        this.space = space;
         this.checkpoint = checkpoint;
         this.durableState = durableState;
         this.after = applied;
+    }
+
+    /** Whether the disk has space for {@code feed} now. If so, the caller must take it. */
+    public boolean admits(Message.Feed feed) {
+        return space.admitsFeed(bytesOf(feed.slots()), waitingBytes);
+    }
+
+    CatchUpSpace space() {
+        return space;
     }
 
     /** A view begins in what is fed. */

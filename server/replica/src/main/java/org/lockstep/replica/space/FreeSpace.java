@@ -4,14 +4,27 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.state.sessions.DiskLevel;
 
 /**
- * One measurement of this server's disk.
+ * One measurement of this server's disk. If the state and the log have a disk each, it describes the fuller one.
  *
  * @param unclaimedBytes the part of {@code freeBytes} that merges and deletes do not need
  * @param reserveBytes {@code diskReserveBytes}
+ * @param stateOnlyBytes further space that only znodes can use: on their own disk, or inside {@code state.mdb}
+ * @param releasableBytes what the reserve file would give up for a catch-up
+ * @param releasedBytes what that file lacks of its full size, for instance because a start has shrunk it
  */
 @NullMarked
-public record FreeSpace(DiskLevel level, long freeBytes, long unclaimedBytes, long reserveBytes) {
-    public static final FreeSpace UNLIMITED = new FreeSpace(DiskLevel.NORMAL, Long.MAX_VALUE, Long.MAX_VALUE, 0);
+public record FreeSpace(
+        DiskLevel level,
+        long freeBytes,
+        long unclaimedBytes,
+        long reserveBytes,
+        long stateOnlyBytes,
+        long releasableBytes,
+        long releasedBytes) {
+    public static final FreeSpace UNLIMITED =
+            new FreeSpace(DiskLevel.NORMAL, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 0, 0);
+
+    private static final long VOTE_BYTES_MAX = 4 << 20;
 
     boolean isLow() {
         return level.isLow();
@@ -22,16 +35,23 @@ public record FreeSpace(DiskLevel level, long freeBytes, long unclaimedBytes, lo
     }
 
     boolean hasHalfOfReserve() {
-        return level != DiskLevel.CRITICAL && !isExhausted() && freeBytes >= reserveBytes / 2;
+        return level != DiskLevel.CRITICAL && spareBytes() >= 0 && freeBytes >= reserveBytes / 2;
     }
 
-    /** Whether the rest should be saved for the time when the ensemble needs this server. */
-    boolean isExhausted() {
-        return isLow() && unclaimedBytes < reserveBytes / 4;
+    /** What is left above the last quarter of the reserve, which is saved for the time when it is needed. */
+    long spareBytes() {
+        // Space inside state.mdb can keep a disk from being low although less than the reserve is free.
+        boolean savesQuarter = reserveBytes > 0 && (isLow() || hasReserves(1));
+        return savesQuarter ? unclaimedBytes - reserveBytes / 4 : usableBytes();
     }
 
-    /** Whether more writes would probably end the process. */
-    boolean isFull() {
-        return isLow() && freeBytes < Math.min(reserveBytes / 8, 4 << 20);
+    /** What is left above the space that keeps the process running and voting. */
+    long usableBytes() {
+        return freeBytes - Math.min(reserveBytes / 8, VOTE_BYTES_MAX);
+    }
+
+    /** Whether more writes would take space that belongs to the reserve, or to the reserve file. */
+    boolean livesOffReserve() {
+        return unclaimedBytes - releasedBytes < reserveBytes;
     }
 }

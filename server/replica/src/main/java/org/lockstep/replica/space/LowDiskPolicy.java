@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * Decides whether this server's low disk is its own problem or the ensemble's. On the main event loop.
  *
  * <p>If a majority of the voters has ample space, this server <em>steps out</em>: it leaves the view and limits nobody.
- * It follows the log for as long as that fits, so it can replace a member at once. Otherwise it stays, and its {@link
- * #level} makes all servers refuse growth.
+ * It follows the log for as long as that {@linkplain Headroom fits}, so it can replace a member at once. Otherwise it
+ * stays, and its {@link #level} makes all servers refuse growth.
  *
  * <p>Safety does not depend on any of this, because a server may always ask to leave, and may always fall behind.
  */
@@ -47,6 +47,10 @@ public final class LowDiskPolicy {
     /** A member that has not been let go by then has no replacement after all. */
     private static final long LEAVE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** By then, restarted voters have announced their sizes, and have usually formed a view if they can. */
+    private static final long RESTART_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final int MEBIBYTE = 1 << 20;
     private static final Input.LowDisk TAKE_PART = new Input.LowDisk(false, false);
 
     private final RunningCore current;
@@ -54,27 +58,33 @@ public final class LowDiskPolicy {
     private final IntPredicate reportsStall;
     private final Consumer<Runnable> submitMarker;
     private final LongSupplier nanoTime;
+    private final Headroom headroom;
+    private final StateSizes sizes;
     private final SmallerStateCopy smallerState;
-    private Supplier<FreeSpace> freeSpace = () -> FreeSpace.UNLIMITED;
     private BooleanSupplier othersRefuseGrowth = () -> false;
     private Runnable levelListener = () -> {};
-    private Consumer<Boolean> reserveFileListener = needed -> {};
+    private Consumer<ReserveFileUse> reserveFileListener = use -> {};
 
     private @Nullable EnsembleMember instructedCore;
     private Input.LowDisk instruction = TAKE_PART;
     private String announced = "";
     private DiskLevel imposed = DiskLevel.NORMAL;
+    private List<MemberId> limitedProcesses = List.of();
     private boolean wasLow;
     private boolean blockedWrites;
     /** From when this server stops following until it has space and serves again. */
     private boolean isRecovering;
 
-    private boolean needsReserveFile;
+    private ReserveFileUse reserveFileUse = ReserveFileUse.KEEP;
     /** Whether the others have yet to learn that they may accept growth again. Only a serving server can tell them. */
     private boolean isLiftingLimit;
 
     private boolean isLeaving;
     private long leavingSince;
+    /** Whether this server, while recovering, hears a majority of the voters but no member. */
+    private boolean isRestarting;
+
+    private long restartSince;
 
     /**
      * @param reportsStall whether a member says that no write can commit
@@ -86,34 +96,39 @@ public final class LowDiskPolicy {
             IntPredicate reportsStall,
             Consumer<Runnable> submitMarker,
             LongSupplier nanoTime,
-            SmallerStateCopy smallerState) {
+            Headroom headroom,
+            StateSizes sizes,
+            SmallerStateCopy.Transfers transfers) {
         this.current = current;
         this.settings = settings;
         this.reportsStall = reportsStall;
         this.submitMarker = submitMarker;
         this.nanoTime = nanoTime;
-        this.smallerState = smallerState;
+        this.headroom = headroom;
+        this.sizes = sizes;
+        this.smallerState = new SmallerStateCopy(sizes, transfers);
     }
 
     /**
      * @param freeSpace the latest measurement; called before each write
      * @param othersRefuseGrowth whether another server has reported a low {@link #level} through the log
-     * @param levelListener runs when {@link #level} has changed, before this server acts on that
+     * @param levelListener runs when {@link #level} has changed, before this server acts on that; and when a
+     *     new process must learn of a low level
      */
     public void connect(Supplier<FreeSpace> freeSpace, BooleanSupplier othersRefuseGrowth, Runnable levelListener) {
-        this.freeSpace = freeSpace;
+        headroom.connect(freeSpace);
         this.othersRefuseGrowth = othersRefuseGrowth;
         this.levelListener = levelListener;
     }
 
-    /** @param listener learns when this server starts and stops needing the space of its reserve file to catch up */
-    public void setReserveFileListener(Consumer<Boolean> listener) {
+    /** @param listener learns of each change, which begins from {@link ReserveFileUse#KEEP} */
+    public void setReserveFileListener(Consumer<ReserveFileUse> listener) {
         reserveFileListener = listener;
     }
 
     /** Which writes all servers must refuse for the sake of this server's disk. */
     public DiskLevel level() {
-        DiskLevel measured = freeSpace.get().level();
+        DiskLevel measured = headroom.space().level();
         if (!measured.isLow() || instructedCore == null) {
             return measured;
         }
@@ -139,21 +154,16 @@ public final class LowDiskPolicy {
         if (!current.isRunning()) {
             return;
         }
-        FreeSpace space = freeSpace.get();
+        FreeSpace space = headroom.space();
         announce(space);
-        updateReserveFile(space);
         boolean stepsOut = space.isLow() && mayStepOut();
         // A member that was needed keeps its limit until it has left, because its successor may fail to join.
         boolean isKeptIn = hasFailedToLeave(stepsOut) || isLeaving && imposed.isLow();
         impose(stepsOut && !isKeptIn || standsInWithoutLimit(space) ? DiskLevel.NORMAL : space.level(), space.isLow());
-        instruct(space.isLow() ? new Input.LowDisk(stepsOut, mustStopFollowing(space)) : TAKE_PART);
-        smallerState.announceSize();
-        boolean blocksWrites = instruction.stopsFollowing() && isCertainlyNeeded();
-        if (blocksWrites && !blockedWrites) {
-            LOG.error("Writes need this server, but its disk is full. If this lasts, start the missing voters, free up"
-                    + " space here, or restart this server, which then uses what is left of its file lockstep.reserve");
-        }
-        blockedWrites = blocksWrites;
+        updateHeadroom(space);
+        instruct(new Input.LowDisk(stepsOut, mustStopFollowing(space)));
+        sizes.announce();
+        updateReserveFile(space);
         if (instruction.stopsFollowing() && !isNeeded()) {
             smallerState.fetchIfItFits(reachableMembers(), space);
         } else {
@@ -171,14 +181,36 @@ public final class LowDiskPolicy {
         }
     }
 
+    private void updateHeadroom(FreeSpace space) {
+        boolean isOutside = !status().role().isInView();
+        headroom.setUsesLastQuarter(isOutside && isNeeded() || space.isLow() && isGrowthRefused());
+        // The sizes are estimates, so they keep a server only from its reserve. Other space is worth a try.
+        boolean asksSizes = isOutside && space.livesOffReserve();
+        headroom.setGrowthBytes(asksSizes ? sizes.growthBytes(status().countedVoterIds()) - space.stateOnlyBytes() : 0);
+    }
+
     /** Another program may take the released space for good, so a mere suspicion of being needed is not enough. */
     private void updateReserveFile(FreeSpace space) {
         isRecovering = instruction.stopsFollowing() || isRecovering && (space.isLow() || !status().serves());
-        boolean needs = isRecovering && (status().role().isInView() || isCertainlyNeeded());
-        if (needs != needsReserveFile) {
-            needsReserveFile = needs;
-            reserveFileListener.accept(needs);
+        boolean wasRestarting = isRestarting;
+        isRestarting = isRecovering && hearsMajority() && reachableMembers().isEmpty();
+        restartSince = isRestarting && !wasRestarting ? nanoTime.getAsLong() : restartSince;
+        boolean writesWait = isRecovering && isCertainlyNeeded();
+        boolean fileSuffices = headroom.fits(headroom.neededBytes() - space.releasableBytes());
+        ReserveFileUse use = status().serves() ? ReserveFileUse.GROW : ReserveFileUse.KEEP;
+        if (writesWait && fileSuffices || isRecovering && status().role().isInView()) {
+            use = ReserveFileUse.RELEASE;
         }
+        if (use != reserveFileUse) {
+            reserveFileUse = use;
+            reserveFileListener.accept(use);
+        }
+        boolean blocksWrites = writesWait && !fileSuffices && instruction.stopsFollowing();
+        if (blocksWrites && !blockedWrites) {
+            LOG.error("Writes need this server, but its disk has no space for what it has missed. If this lasts, start"
+                    + " the missing voters, or free up space here");
+        }
+        blockedWrites = blocksWrites;
     }
 
     private boolean hasFailedToLeave(boolean stepsOut) {
@@ -209,7 +241,12 @@ public final class LowDiskPolicy {
         }
         wasLow = isLow;
         isLiftingLimit &= status().serves();
-        if (level != imposed) {
+        // A server that has restarted has forgotten the limit, and its clients could fill this disk within seconds.
+        List<MemberId> heard =
+                level.isLow() ? current.core().standing().contacts().heardProcesses() : List.of();
+        boolean hearsNewProcess = !limitedProcesses.containsAll(heard);
+        limitedProcesses = heard;
+        if (level != imposed || hearsNewProcess) {
             imposed = level;
             levelListener.run();
             if (isLow && !level.isLow() && status().serves()) {
@@ -226,6 +263,13 @@ public final class LowDiskPolicy {
             current.scheduleTurn();
         }
         if (next.stopsFollowing() != instruction.stopsFollowing()) {
+            if (next.stopsFollowing() && headroom.neededBytes() > 0) {
+                LOG.warn(
+                        "Catching up needs about {} MB or more, and this disk can spare {} MB. Free up disk space, or"
+                                + " delete znodes",
+                        headroom.neededBytes() / MEBIBYTE + 1,
+                        Math.max(0, headroom.availableBytes()) / MEBIBYTE);
+            }
             settings.announce(STOPPED_KEY, Boolean.toString(next.stopsFollowing()));
         }
         instructedCore = core;
@@ -242,7 +286,7 @@ public final class LowDiskPolicy {
         Standing standing = current.core().standing();
         boolean mayHaveSpare = standing.hasSpare() || !status().role().isInView(); // only members know who is ready
         // While standing in costs nothing, it is better than two view changes for each crash of a relapsed server.
-        boolean canWait = !isLeaving && standsInWithoutLimit(freeSpace.get());
+        boolean canWait = !isLeaving && standsInWithoutLimit(headroom.space());
         Stream<Integer> spares = standing.standbys().entrySet().stream()
                 .filter(standby -> mayHaveSpare && StandbyReason.allowsSpare(standby.getValue()))
                 .filter(standby -> !(canWait && standby.getValue() == StandbyReason.RELAPSED))
@@ -270,16 +314,19 @@ public final class LowDiskPolicy {
     private boolean mustStopFollowing(FreeSpace space) {
         Role role = status().role();
         // A state transfer fills the disk only for a while, and checks the space itself.
-        if (role.isInView() || role instanceof Role.CatchingUp catchingUp && catchingUp.copiesState()) {
+        boolean copiesState = role instanceof Role.CatchingUp catchingUp && catchingUp.copiesState();
+        if (role.isInView() || copiesState && !instruction.stopsFollowing()) {
             return false;
         }
-        if (isNeeded()) {
-            return space.isFull() && !isGrowthRefused() && !reachableMembers().isEmpty();
+        if (instruction.stopsFollowing() && space.isLow() && !isNeeded()) {
+            return true; // or it would take clients and drop them again with each bit of space that is freed
         }
-        return instruction.stopsFollowing() || space.isExhausted() && !isGrowthRefused();
+        long neededBytes = headroom.neededBytes();
+        return !headroom.fits(neededBytes)
+                && (neededBytes > 0 || !reachableMembers().isEmpty());
     }
 
-    /** While it is, following the log takes little space, and brings the deletes that free some. */
+    /** While it is, the log brings the deletes that free space, which is worth the last quarter of the reserve. */
     private boolean isGrowthRefused() {
         return imposed.isLow() && status().serves()
                 || isLiftingLimit
@@ -289,22 +336,29 @@ public final class LowDiskPolicy {
 
     /** Whether writes may be waiting for this voter to join the view. */
     private boolean isNeeded() {
+        if (!status().countedVoterIds().contains(selfId())) {
+            return false;
+        }
         List<Integer> members = reachableMembers();
         boolean viewWorks =
                 members.size() >= current.core().minView() && members.stream().noneMatch(reportsStall::test);
-        return !viewWorks && status().countedVoterIds().contains(selfId());
+        return !viewWorks;
     }
 
     /** Unlike {@link #isNeeded}, this is false if only this server's links are broken. */
     private boolean isCertainlyNeeded() {
+        return hearsMajority()
+                && (isRestarting && nanoTime.getAsLong() - restartSince > RESTART_NANOS
+                        || reachableMembers().stream().anyMatch(reportsStall::test));
+    }
+
+    /** False for a server without a vote. */
+    private boolean hearsMajority() {
         var voters = status().countedVoterIds();
         long heard = current.core().standing().contacts().heard().stream()
                 .filter(voters::contains)
                 .count();
-        List<Integer> members = reachableMembers();
-        return voters.contains(selfId())
-                && heard > voters.size() / 2
-                && (members.isEmpty() || members.stream().anyMatch(reportsStall::test));
+        return voters.contains(selfId()) && heard > voters.size() / 2;
     }
 
     private List<Integer> reachableMembers() {

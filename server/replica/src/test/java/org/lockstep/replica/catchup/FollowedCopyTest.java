@@ -57,7 +57,8 @@ class FollowedCopyTest {
                     new LogSide(loop, stored, null, false, new FlushWatch(60_000, loop::nanoTime, metrics), fatal);
             log.start();
             try {
-                FollowedCopy copy = new FollowedCopy(log, () -> Position.START, Position.START, () -> {}, 1 << 20);
+                FollowedCopy copy =
+                        new FollowedCopy(log, null, () -> Position.START, Position.START, () -> {}, 1 << 20);
                 onLoop(log, () -> copy.add(VIEW));
                 onLoop(log, () -> {
                     copy.add(new Slot(new Position(1, 0, 0), new byte[10]));

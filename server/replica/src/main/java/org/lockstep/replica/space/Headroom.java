@@ -1,0 +1,113 @@
+package org.lockstep.replica.space;
+
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.replica.catchup.CatchUpSpace;
+import org.lockstep.replica.view.RunningCore;
+
+/**
+ * Answers whether what a server is about to store from outside the view fits on its disk. Every feed and every part of
+ * a view's base passes through here first. The answer comes from the free space and from sizes alone, so it is the same
+ * after a restart. On the main event loop.
+ *
+ * <p>The store checks a copy of a whole state itself, because only it can read the size in the copy's header.
+ */
+@NullMarked
+public final class Headroom implements CatchUpSpace {
+    /** A write takes space in the log, and again in the state. */
+    private static final int COPIES = 2;
+
+    private final RunningCore current;
+    private Supplier<FreeSpace> freeSpace = () -> FreeSpace.UNLIMITED;
+    private boolean usesLastQuarter;
+    private long growthBytes;
+    private long refusedBytes;
+    private long refusedInViewId;
+
+    private FreeSpace lastMeasurement = FreeSpace.UNLIMITED;
+    /** Feeds that were admitted since the last measurement, and just before it. It may show none of them yet. */
+    private long admittedBytes;
+
+    private long admittedEarlierBytes;
+
+    public Headroom(RunningCore current) {
+        this.current = current;
+    }
+
+    /** @param measurements returns a new object for each measurement */
+    void connect(Supplier<FreeSpace> measurements) {
+        freeSpace = measurements;
+    }
+
+    FreeSpace space() {
+        return freeSpace.get();
+    }
+
+    void setUsesLastQuarter(boolean value) {
+        usesLastQuarter = value;
+    }
+
+    /** By how much the state is expected to grow until this server has caught up. */
+    void setGrowthBytes(long bytes) {
+        growthBytes = bytes;
+    }
+
+    /** How much this server may still store. Negative if it has already stored more. */
+    long availableBytes() {
+        return usesLastQuarter ? space().usableBytes() : space().spareBytes();
+    }
+
+    /** The least that catching up is known to need. A refusal lapses with its view, whose base may never be needed. */
+    long neededBytes() {
+        return Math.max(growthBytes, refusedInViewId == decidedViewId() ? refusedBytes : 0);
+    }
+
+    boolean fits(long bytes) {
+        return bytes <= availableBytes();
+    }
+
+    @Override
+    public boolean admitsFeed(long bytes, long unwrittenBytes) {
+        if (bytes == 0) {
+            return true;
+        }
+        if (space() != lastMeasurement) {
+            lastMeasurement = space();
+            admittedEarlierBytes = admittedBytes;
+            admittedBytes = 0;
+        }
+        setRefused(fits(COPIES * bytes) ? 0 : COPIES * bytes);
+        boolean admits =
+                fits(growthBytes) && fits(COPIES * (bytes + admittedBytes + admittedEarlierBytes) + unwrittenBytes);
+        admittedBytes += admits ? bytes : 0;
+        return admits;
+    }
+
+    @Override
+    public boolean mayFetchBase() {
+        return neededBytes() == 0 || fits(neededBytes());
+    }
+
+    /** None of it is applied before the view has begun, so the space for that must be left. */
+    @Override
+    public LongPredicate beginBase() {
+        long availableAtStart = availableBytes();
+        return bytes -> {
+            boolean admits = bytes == 0 || COPIES * bytes <= availableAtStart && fits(bytes);
+            setRefused(admits ? 0 : COPIES * bytes);
+            return admits;
+        };
+    }
+
+    private void setRefused(long bytes) {
+        refusedBytes = bytes;
+        refusedInViewId = decidedViewId();
+    }
+
+    private long decidedViewId() {
+        ViewRecord decided = current.core().status().decided();
+        return decided == null ? 0 : decided.viewId();
+    }
+}

@@ -1,0 +1,80 @@
+package org.lockstep.replica.space;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.ServerSettings;
+import org.lockstep.replica.disk.Positions;
+import org.lockstep.replica.settings.ReplicaSettings;
+import org.lockstep.state.machine.StateMachine;
+
+/** The estimated size of each server's state, which servers announce to each other. On the main event loop. */
+@NullMarked
+public final class StateSizes {
+    private static final String KEY = "stateSize";
+    /** The size, then the view and index of the last checkpoint. */
+    private static final Pattern ANNOUNCEMENT = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\d{1,18})");
+
+    private static final int ZNODE_OVERHEAD_BYTES = 100;
+    /** The least that the store claims for deleting an ephemeral. */
+    private static final int EPHEMERAL_CLAIM_BYTES = 3 << 10;
+
+    /** @param growthBytes by how much it is larger than this server's state; negative if it is smaller */
+    record NewerState(Position checkpoint, long growthBytes) {}
+
+    private final StateMachine state;
+    private final Supplier<Position> applied;
+    private final ReplicaSettings settings;
+    private byte @Nullable [] announcedMark;
+
+    public StateSizes(StateMachine state, Supplier<Position> applied, ReplicaSettings settings) {
+        this.state = state;
+        this.applied = applied;
+        this.settings = settings;
+    }
+
+    /** Announces once for each checkpoint. */
+    void announce() {
+        if (state.mark() != announcedMark) {
+            announcedMark = state.mark();
+            Position checkpoint = Positions.ofMark(announcedMark);
+            settings.announce(KEY, ownBytes() + " " + checkpoint.viewId() + " " + Math.max(0, checkpoint.index()));
+        }
+    }
+
+    /** Depends only on the znodes, not on the files, so that one copy never leads to another. */
+    private long ownBytes() {
+        return state.approximateDataSize()
+                + state.nodeCount() * ZNODE_OVERHEAD_BYTES
+                + (long) state.ephemeralCount() * EPHEMERAL_CLAIM_BYTES;
+    }
+
+    /** Empty if that server's checkpoint is not ahead of this server, or if it announces none. */
+    Optional<NewerState> of(int serverId) {
+        ServerSettings other = settings.announced(serverId);
+        Matcher fields =
+                ANNOUNCEMENT.matcher(other == null ? "" : other.details().getOrDefault(KEY, ""));
+        if (!fields.matches()) {
+            return Optional.empty();
+        }
+        Position checkpoint = new Position(Long.parseLong(fields.group(2)), Long.parseLong(fields.group(3)), 0);
+        return checkpoint.compareTo(applied.get()) > 0
+                ? Optional.of(new NewerState(checkpoint, Long.parseLong(fields.group(1)) - ownBytes()))
+                : Optional.empty();
+    }
+
+    /** The growth up to the newest checkpoint among these servers. Catching up stores it, by log or by copy. */
+    long growthBytes(Collection<Integer> serverIds) {
+        return serverIds.stream()
+                .flatMap(serverId -> of(serverId).stream())
+                .max(Comparator.comparing(NewerState::checkpoint))
+                .map(NewerState::growthBytes)
+                .orElse(0L);
+    }
+}

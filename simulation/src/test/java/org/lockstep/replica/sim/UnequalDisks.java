@@ -1,0 +1,251 @@
+package org.lockstep.replica.sim;
+
+import static org.lockstep.replica.sim.SimulationFailure.require;
+import static org.lockstep.replica.sim.World.MILLI;
+import static org.lockstep.replica.sim.World.SECOND;
+
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.lockstep.ensemble.core.Role;
+import org.lockstep.ensemble.core.WaitReason;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.replica.settings.ReplicaOptions;
+
+/**
+ * An application leaks znodes onto three disks, of which one is small, and servers restart meanwhile. {@link Volume}
+ * checks what they store. In the end the disks are enlarged, and all servers must return.
+ */
+final class UnequalDisks {
+    private static final long MEBIBYTE = 1 << 20;
+    private static final long RESERVE_BYTES = 4 * MEBIBYTE;
+    private static final long SMALL_BYTES = 20 * MEBIBYTE;
+    private static final long LARGE_BYTES = 128 * MEBIBYTE;
+    /** More than the small disk can take, even with its reserve file. */
+    private static final long BACKLOG_BYTES = 10 * MEBIBYTE;
+
+    private static final int RANDOM_PHASES = 12;
+
+    enum Scenario {
+        /** The full server restarts while another disk is low. */
+        OWN_RESTART(UnequalDisks::restartItself),
+        /** Both members restart, and later one of them crashes. */
+        MEMBERS_RESTART(UnequalDisks::restartMembers),
+        /** The small server is a member and limits all, and the application's server restarts. */
+        RESTART_BESIDE_A_LOW_MEMBER(UnequalDisks::restartBesideLowMember),
+        /** The full server is needed, and has missed many overwrites, which no announced size shows. */
+        NEEDED_FOR_A_RESTART(UnequalDisks::needForRestart),
+        /** The same in a running view, after a leak that was deleted again. */
+        NEEDED_FOR_THE_VIEW(UnequalDisks::needForView),
+        /** The full server is needed, and what it has missed fits only with its reserve file. */
+        NEEDED_AND_ABLE(UnequalDisks::needWithReserveFile),
+        /** The leak is deleted bit by bit, and resumes just when the full server has deleted its own state. */
+        LEAK_IS_DELETED(run -> {
+            run.outgrow(BACKLOG_BYTES);
+            run.deleteLeak();
+        }),
+        /** The same after a start has shrunk its reserve file. */
+        LEAK_IS_DELETED_AFTER_A_RESTART(run -> {
+            run.restartItself();
+            run.deleteLeak();
+        }),
+        /** Disks of any size, and any sequence of writes and restarts. */
+        RANDOM(UnequalDisks::runRandomly);
+
+        private final Consumer<UnequalDisks> script;
+
+        Scenario(Consumer<UnequalDisks> script) {
+            this.script = script;
+        }
+    }
+
+    private final Simulation simulation;
+    private final World world;
+    private final LeakingClient leak;
+    private final List<Machine> machines;
+    private final Machine small;
+    private final List<Machine> others;
+
+    private UnequalDisks(Scenario scenario, long number) {
+        FsyncPolicy policy = number % 4 == 0 ? FsyncPolicy.WRITE_BARRIER : FsyncPolicy.DURABLE;
+        simulation = new Simulation(SimConfig.withDefaultTimeouts(number, 3, 0, policy), null);
+        world = simulation.world();
+        leak = new LeakingClient(simulation);
+        machines = IntStream.of(1, 2, 3).mapToObj(simulation::machine).toList();
+        small = machines.get((int) ((number - 1) % machines.size()));
+        others = machines.stream().filter(machine -> machine != small).toList();
+        boolean isRandom = scenario == Scenario.RANDOM;
+        for (Machine machine : machines) {
+            long extraBytes = isRandom ? world.random().nextLong(SMALL_BYTES) : LARGE_BYTES;
+            machine.volume().format(SMALL_BYTES + (machine == small ? 0 : extraBytes), RESERVE_BYTES);
+            machine.overrides.options = UnequalDisks::withLongLog;
+        }
+    }
+
+    static void run(Scenario scenario, long number) {
+        UnequalDisks run = new UnequalDisks(scenario, number);
+        run.simulation.runScript(() -> {
+            scenario.script.accept(run);
+            run.finish();
+            return null;
+        });
+    }
+
+    private static ReplicaOptions withLongLog(ReplicaOptions usual) {
+        return new ReplicaOptions(
+                usual.policy(),
+                usual.maxUnsyncedBytes(),
+                usual.checkpointMillis(),
+                usual.checkpointBytes(),
+                LARGE_BYTES,
+                usual.outstandingMax(),
+                usual.zxidsPerView(),
+                usual.slotBytesMax(),
+                usual.fsyncWarningMillis(),
+                usual.localReads(),
+                usual.heapBytes());
+    }
+
+    private void restartItself() {
+        outgrow(BACKLOG_BYTES);
+        others.get(0).volume().leaveFree(RESERVE_BYTES - MEBIBYTE);
+        pass(SECOND);
+        require(!leak.create(), "growth is not refused%n%s", simulation);
+        for (int i = 0; i < 3; i++) {
+            restart(List.of(small));
+            require(world.runTo(this::hasStopped, 10 * SECOND), "the full server does not say so%n%s", simulation);
+            pass(2 * SECOND);
+        }
+        require(small.volume().reserveFileBytes() >= RESERVE_BYTES / 4, "its restarts use up its reserve file");
+        others.get(0).volume().leaveFree(LARGE_BYTES);
+    }
+
+    private void restartMembers() {
+        outgrow(BACKLOG_BYTES);
+        restart(others);
+        requireWrites();
+        others.get(0).kill(false);
+        pass(6 * SECOND);
+        others.get(0).start();
+        requireWrites();
+        require(small.volume().reserveFileBytes() == RESERVE_BYTES, "the others' restarts cost its reserve file");
+    }
+
+    private void restartBesideLowMember() {
+        Machine restarted = others.get(0);
+        leak.prefer(restarted.serverId());
+        while (leak.create()) {
+            others.get(1).volume().leaveFree(2 * RESERVE_BYTES); // too little to do without the small server
+        }
+        pass(SECOND);
+        restart(List.of(restarted));
+        require(world.runTo(restarted::isHealthy, 10 * SECOND), "a restarted server stays out%n%s", simulation);
+        for (long end = world.now() + 5 * SECOND; world.now() < end; ) {
+            leak.create();
+        }
+    }
+
+    private void needForRestart() {
+        outgrow(0);
+        write(leak::overwrite, BACKLOG_BYTES);
+        others.get(0).kill(false);
+        restart(others.subList(1, 2));
+        pass(10 * SECOND);
+        require(hasStopped(), "the full server does not say so%n%s", simulation);
+        small.volume().leaveFree(LARGE_BYTES);
+        requireWrites();
+    }
+
+    private void needForView() {
+        outgrow(BACKLOG_BYTES);
+        write(leak::delete, BACKLOG_BYTES);
+        pass(2 * SECOND);
+        others.get(0).kill(false);
+        pass(10 * SECOND);
+        others.get(0).start();
+        requireWrites();
+    }
+
+    private void needWithReserveFile() {
+        outgrow(MEBIBYTE);
+        others.get(0).kill(false);
+        if (world.oneIn(2)) {
+            restart(others.subList(1, 2));
+        }
+        requireWrites();
+    }
+
+    private void deleteLeak() {
+        write(leak::delete, leak.leakedBytes() - small.stored().bytes());
+        while (!world.runTo(() -> small.stored().mark() == null, 6 * SECOND)) {
+            require(leak.leakedBytes() > MEBIBYTE, "the full server does not make room%n%s", simulation);
+            write(leak::delete, MEBIBYTE / 2);
+        }
+        small.standStill(3 * SECOND);
+        write(leak::create, MEBIBYTE);
+        require(world.runTo(small::isHealthy, 20 * SECOND), "the full server does not return%n%s", simulation);
+    }
+
+    private void runRandomly() {
+        List<BooleanSupplier> writes = List.of(leak::create, leak::create, leak::overwrite, leak::delete);
+        for (int phase = 0; phase < RANDOM_PHASES; phase++) {
+            BooleanSupplier write = writes.get(phase < 2 ? 0 : world.random().nextInt(writes.size()));
+            for (long end = world.now() + world.random().nextLong(4 * SECOND); world.now() < end; ) {
+                write.getAsBoolean();
+            }
+            leak.prefer(1 + world.random().nextInt(machines.size()));
+            for (Machine machine : machines) {
+                if (world.oneIn(4)) {
+                    machine.kill(world.oneIn(3));
+                    world.after(world.some(8 * SECOND), machine::start);
+                }
+            }
+        }
+    }
+
+    /** Leaks until the small server has stopped following, and then this much more. */
+    private void outgrow(long moreBytes) {
+        while (!hasStopped()) {
+            require(leak.leakedBytes() < SMALL_BYTES, "the full server does not stop%n%s", simulation);
+            write(leak::create, LeakingClient.VALUE_BYTES);
+        }
+        write(leak::create, moreBytes);
+        pass(2 * SECOND);
+    }
+
+    private boolean hasStopped() {
+        return small.replica().status().role().equals(new Role.Waiting(WaitReason.LOW_DISK));
+    }
+
+    private void write(BooleanSupplier write, long bytes) {
+        long deadline = world.now() + 30 * SECOND;
+        for (long done = 0; done < bytes; done += write.getAsBoolean() ? LeakingClient.VALUE_BYTES : 0) {
+            require(world.now() < deadline, "writes fail%n%s", simulation);
+        }
+    }
+
+    private void restart(List<Machine> some) {
+        some.forEach(machine -> machine.kill(false));
+        pass(world.some(500 * MILLI));
+        some.forEach(Machine::start);
+    }
+
+    private void requireWrites() {
+        WriteProbe probe = new WriteProbe(simulation);
+        probe.requireWrites(8 * SECOND, 2 * SECOND);
+        probe.stop();
+    }
+
+    private void finish() {
+        for (Machine machine : machines) {
+            machine.volume().leaveFree(LARGE_BYTES);
+            machine.start();
+        }
+        simulation.finish();
+    }
+
+    private void pass(long nanos) {
+        world.runUntil(world.now() + nanos);
+    }
+}

@@ -1,0 +1,77 @@
+package org.lockstep.replica.sim;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.lockstep.replica.sim.ScriptedFault.edit;
+
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.ensemble.sim.SourceEdit;
+import org.lockstep.replica.sim.UnequalDisks.Scenario;
+
+/** See {@link UnequalDisks}. {@code -Dsim.diskSeeds=N} runs more seeds. */
+@Tag("slow")
+class UnequalDisksTest {
+    private static final long SEEDS = Long.getLong("sim.diskSeeds", 2);
+    private static final int RANDOM_RUNS_PER_SEED = 4;
+    private static final String POLICY = "replica/space/LowDiskPolicy";
+    private static final String HEADROOM = "replica/space/Headroom";
+    private static final String BEGINS = "begins to store what cannot fit";
+    private static final String EXITS = "fills its disk";
+    private static final String DELETES = "has deleted its state for a copy that does not fit";
+
+    enum Fault {
+        SIZES_ARE_IGNORED(Scenario.OWN_RESTART, BEGINS, edit(POLICY, "asksSizes ?", "false ?")),
+        A_START_FORGETS_THE_RESERVE_FILE(
+                Scenario.OWN_RESTART, BEGINS, edit("replica/space/FreeSpace", " - releasedBytes <", " <")),
+        EVERY_RESTART_IS_JOINED(
+                Scenario.MEMBERS_RESTART,
+                BEGINS,
+                Stream.of(
+                                edit(HEADROOM, "neededBytes() == 0", "true"),
+                                edit(HEADROOM, "admits = bytes == 0", "admits = true"))
+                        .flatMap(List::stream)
+                        .toList()),
+        THE_RESERVE_FILE_IS_ALWAYS_RELEASED(
+                Scenario.MEMBERS_RESTART,
+                "releases its reserve file for data that cannot fit",
+                edit(POLICY, "writesWait && fileSuffices", "writesWait")),
+        THE_RESERVE_FILE_IS_NEVER_RELEASED(
+                Scenario.NEEDED_AND_ABLE, "no write completes", edit(POLICY, " - space.releasableBytes()", "")),
+        A_NEW_PROCESS_IS_NOT_TOLD(Scenario.RESTART_BESIDE_A_LOW_MEMBER, EXITS, edit(POLICY, "|| hearsNewProcess", "")),
+        ANY_BASE_IS_STORED(
+                Scenario.NEEDED_FOR_A_RESTART, EXITS, edit(HEADROOM, "admits = bytes == 0", "admits = true")),
+        ANY_FEED_IS_STORED(Scenario.NEEDED_FOR_THE_VIEW, EXITS, edit(HEADROOM, "if (bytes == 0)", "if (true)")),
+        THE_RESERVE_FILE_TAKES_THE_COPYS_SPACE(
+                Scenario.LEAK_IS_DELETED_AFTER_A_RESTART,
+                DELETES,
+                edit(POLICY, "status().serves() ? Reserve", "true ? Reserve")),
+        THE_COPY_CANNOT_GROW(
+                Scenario.LEAK_IS_DELETED,
+                DELETES,
+                edit("files/DiskSpace", "2 * transferMarginBytes()", "transferMarginBytes()"));
+
+        private final ScriptedFault planted;
+
+        Fault(Scenario scenario, String violation, List<SourceEdit> edits) {
+            planted = new ScriptedFault(UnequalDisks.class, scenario, violation, edits);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void noServerStoresWhatCannotFit(Scenario scenario) {
+        LongStream.rangeClosed(1, scenario == Scenario.RANDOM ? RANDOM_RUNS_PER_SEED * SEEDS : SEEDS)
+                .forEach(seed -> assertDoesNotThrow(() -> UnequalDisks.run(scenario, seed), "seed " + seed));
+    }
+
+    @Tag("planted")
+    @ParameterizedTest
+    @EnumSource
+    void theSimulatorFinds(Fault fault) throws Exception {
+        fault.planted.assertDetected();
+    }
+}

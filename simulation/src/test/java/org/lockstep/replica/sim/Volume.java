@@ -1,0 +1,243 @@
+package org.lockstep.replica.sim;
+
+import static org.lockstep.replica.sim.SimulationFailure.require;
+
+import java.util.stream.IntStream;
+import org.lockstep.files.DiskSpace;
+import org.lockstep.replica.disk.Positions;
+import org.lockstep.replica.space.FreeSpace;
+import org.lockstep.replica.space.ReserveFileUse;
+import org.lockstep.state.StateDoesNotFitException;
+import org.lockstep.state.sessions.DiskLevel;
+
+/**
+ * The space on a machine's disk, which is unlimited until a run gives it a size. The log, the state, an incoming copy
+ * and the reserve file use it up. The log never shrinks, and the server's measurements lag behind.
+ *
+ * <p>Every run fails if a server
+ *
+ * <ul>
+ *   <li>leaves no space for a vote, or writes more than fits, which would end a real process;
+ *   <li>begins to catch up on its reserve, or releases its reserve file, although the others' data cannot fit;
+ *   <li>deletes its state for a copy that then does not fit.
+ * </ul>
+ */
+final class Volume {
+    private static final long UNLIMITED = Long.MAX_VALUE;
+    private static final long MEASUREMENT_NANOS = 50 * World.MILLI;
+    private static final long VOTE_BYTES = 64 << 10;
+    /** Servers estimate each other's states, and learn of changes a moment late. */
+    private static final long TOLERANCE_BYTES = 1 << 20;
+
+    private static final long NEVER = Long.MIN_VALUE / 2;
+
+    private final Simulation simulation;
+    private final Machine machine;
+    private long sizeBytes = UNLIMITED;
+    private long reserveBytes = FreeDisk.RESERVE_BYTES;
+    private long fullReserveFileBytes;
+    private long reserveFileBytes;
+    private ReserveFileUse reserveFileUse = ReserveFileUse.KEEP;
+    private boolean hasReleasedReserveFile;
+    private boolean hasHadSize;
+    private long logBytes;
+    private long importBytes;
+    private long lastOfferBytes;
+    /** The size of the copy for which the state was deleted; 0 once a copy has begun. */
+    private long replacementBytes;
+
+    private long caughtUpAt = NEVER;
+    private long measuredAt = NEVER;
+    private DiskSpace space = DiskSpace.UNLIMITED;
+    private FreeSpace measurement = FreeSpace.UNLIMITED;
+
+    Volume(Simulation simulation, Machine machine) {
+        this.simulation = simulation;
+        this.machine = machine;
+    }
+
+    /** Before the first start. The reserve file is as large as the reserve. */
+    void format(long newSizeBytes, long newReserveBytes) {
+        reserveBytes = newReserveBytes;
+        fullReserveFileBytes = newReserveBytes;
+        reserveFileBytes = newReserveBytes;
+        resize(newSizeBytes);
+    }
+
+    /** Another program takes or frees space. */
+    void leaveFree(long bytes) {
+        resize(bytes == UNLIMITED ? UNLIMITED : usedBytes() + bytes);
+    }
+
+    private void resize(long bytes) {
+        sizeBytes = bytes;
+        hasHadSize |= isLimited();
+        measuredAt = NEVER;
+    }
+
+    boolean hasHadSize() {
+        return hasHadSize;
+    }
+
+    private boolean isLimited() {
+        return sizeBytes != UNLIMITED;
+    }
+
+    private long usedBytes() {
+        logBytes = Math.max(logBytes, machine.disk().bytes());
+        return logBytes + machine.stored().bytes() + importBytes + reserveFileBytes;
+    }
+
+    long freeBytes() {
+        return isLimited() ? sizeBytes - usedBytes() : UNLIMITED;
+    }
+
+    // ---- what the server sees
+
+    FreeSpace freeSpace() {
+        measureIfDue();
+        return measurement;
+    }
+
+    DiskSpace diskSpace() {
+        measureIfDue();
+        return space;
+    }
+
+    private void measureIfDue() {
+        if (!isLimited()) {
+            space = DiskSpace.UNLIMITED;
+            measurement = FreeSpace.UNLIMITED;
+        } else if (simulation.world().now() - measuredAt >= MEASUREMENT_NANOS) {
+            measuredAt = simulation.world().now();
+            growReserveFile();
+            long freeBytes = freeBytes();
+            space = space.next(freeBytes, freeBytes, reserveBytes, DiskSpace.Usage.NONE);
+            measurement = new FreeSpace(
+                    space.isLow() ? DiskLevel.LOW : DiskLevel.NORMAL,
+                    freeBytes,
+                    space.unclaimedBytes(),
+                    reserveBytes,
+                    space.stateOnlyBytes(),
+                    releasableBytes(),
+                    fullReserveFileBytes - reserveFileBytes);
+        }
+    }
+
+    // ---- the reserve file
+
+    long reserveFileBytes() {
+        return reserveFileBytes;
+    }
+
+    /** Whether a running server has ever asked for that. */
+    boolean hasReleasedReserveFile() {
+        return hasReleasedReserveFile;
+    }
+
+    /** The server opens its data directory. */
+    void open(boolean hasWholeImport) {
+        reserveFileUse = ReserveFileUse.KEEP;
+        importBytes = hasWholeImport ? importBytes : 0;
+        caughtUpAt = NEVER;
+        measuredAt = NEVER;
+        if (freeBytes() < reserveFileBytes - reserveFileBytes / 4) {
+            reserveFileBytes /= 4;
+        }
+    }
+
+    void setReserveFileUse(ReserveFileUse use) {
+        reserveFileUse = use;
+        if (use == ReserveFileUse.RELEASE) {
+            hasReleasedReserveFile = true;
+            long releasedBytes = releasableBytes();
+            reserveFileBytes -= releasedBytes;
+            require(
+                    releasedBytes == 0 || !isOutgrown(),
+                    "server %d releases its reserve file for data that cannot fit%n%s",
+                    machine.serverId(),
+                    simulation);
+        }
+        growReserveFile();
+    }
+
+    private long releasableBytes() {
+        return Math.max(0, reserveFileBytes - fullReserveFileBytes / 4);
+    }
+
+    private void growReserveFile() {
+        if (reserveFileUse == ReserveFileUse.GROW && reserveFileBytes < fullReserveFileBytes) {
+            long spareBytes = Math.max(0, freeBytes() - space.comfortableBytes());
+            reserveFileBytes += Math.min(fullReserveFileBytes - reserveFileBytes, spareBytes);
+        }
+    }
+
+    // ---- writes
+
+    /** To be called after each write. */
+    void written() {
+        long freeBytes = freeBytes();
+        require(
+                freeBytes >= VOTE_BYTES,
+                "server %d fills its disk, so it cannot vote, and exits%n%s",
+                machine.serverId(),
+                simulation);
+    }
+
+    /** To be called before slots are written from outside the view. */
+    void beforeCatchUp() {
+        boolean begins = simulation.world().now() - caughtUpAt > World.SECOND;
+        caughtUpAt = simulation.world().now();
+        if (begins && isLimited() && freeBytes() - (fullReserveFileBytes - reserveFileBytes) < reserveBytes / 2) {
+            require(!isOutgrown(), "server %d begins to store what cannot fit%n%s", machine.serverId(), simulation);
+        }
+    }
+
+    /** Whether the state of every running server that is ahead of this one is too large for this disk. */
+    private boolean isOutgrown() {
+        long othersBytes = IntStream.rangeClosed(1, simulation.servers())
+                .mapToObj(simulation::machine)
+                .filter(other -> other.isUp() && other != machine && isBehind(other))
+                .mapToLong(
+                        other -> Math.min(other.stored().bytes(), other.state().approximateDataSize()))
+                .min()
+                .orElse(0);
+        return othersBytes - machine.state().approximateDataSize() - TOLERANCE_BYTES > freeBytes();
+    }
+
+    private boolean isBehind(Machine other) {
+        return Positions.ofMark(other.stored().mark())
+                        .compareTo(machine.replica().status().applied())
+                > 0;
+    }
+
+    /** Decides as the real store does, and takes the space at once. */
+    void beginImport(byte[] mark, long bytes) {
+        importBytes = 0;
+        lastOfferBytes = bytes;
+        long marginBytes = diskSpace().transferMarginBytes();
+        if (bytes + marginBytes > freeBytes()) {
+            if (replacementBytes > 0 && bytes <= replacementBytes + marginBytes) {
+                // In a step of its own, because the receiver would take the failure for that of the transfer.
+                simulation.world().after(0, () -> {
+                    throw new SimulationFailure("server " + machine.serverId()
+                            + " has deleted its state for a copy that does not fit\n" + simulation);
+                });
+            }
+            long ownBytes = machine.stored().bytes();
+            boolean fitsInstead = ownBytes > 0 && bytes + space.replacementMarginBytes() - ownBytes <= freeBytes();
+            throw new StateDoesNotFitException("the disk is too small", mark, fitsInstead, () -> true);
+        }
+        importBytes = bytes;
+        replacementBytes = 0;
+    }
+
+    void endImport() {
+        importBytes = 0;
+    }
+
+    /** The server deletes its state in favour of the last one that it was offered. */
+    void stateDiscarded() {
+        replacementBytes = lastOfferBytes;
+    }
+}
