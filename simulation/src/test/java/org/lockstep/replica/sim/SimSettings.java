@@ -58,8 +58,8 @@ final class SimSettings {
         follow(LevelPlan.ofSeed(seed).atLeast(SharedSettings.LEVEL_REPLICATED).withoutUpgrade());
     }
 
-    /** Makes a script stay in the middle of an upgrade from the last release that treats sick servers differently. */
-    void keepLastReleaseOn(IntPredicate isOld) {
+    /** Makes a script stay in the middle of an upgrade from 0.6.0, which treats sick servers differently. */
+    void keepLevel5ReleaseOn(IntPredicate isOld) {
         follow(new LevelPlan(LevelPlan.at(SharedSettings.LEVEL_HISTORIES).start(), true));
         IntStream.rangeClosed(1, config.servers()).filter(isOld.negate()).forEach(rollout::switchRelease);
     }

@@ -348,8 +348,8 @@ final class Coordinator {
     private void noteDropped(MemberId joiner, boolean wasTooSlow) {
         long waitedMillis = (context.now - stageSince) / 1_000_000;
         context.out.note("gave up waiting for server " + joiner.serverId() + (wasTooSlow
-                ? ", which did not receive the catch-up data for view " + viewId() + " within " + waitedMillis
-                        + " ms; it will be retried later. If this keeps happening, raise failureTimeout"
+                ? ", which did not store the catch-up data for view " + viewId() + " within " + waitedMillis
+                        + " ms; it will be retried later. If this keeps happening and its log names no cause, raise failureTimeout"
                 : " after " + waitedMillis + " ms, because it stopped responding while it was joining view " + viewId()
                         + "; it will be retried later"));
     }

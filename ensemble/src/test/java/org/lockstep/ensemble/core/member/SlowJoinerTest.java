@@ -50,7 +50,7 @@ class SlowJoinerTest {
         assertEquals(2, bench.members.get(0).status().view().members().size());
         int attempts = notes("is coordinating").size();
         assertTrue(attempts < 20, attempts + " attempts");
-        assertTrue(notes("gave up waiting for server 3, which did not receive the catch-up data").size() >= 3, notes("").toString());
+        assertTrue(notes("gave up waiting for server 3, which did not store the catch-up data").size() >= 3, notes("").toString());
         assertEquals(4, notes("has caught up and is asking to be admitted").size(), "after 10, 20, 40 and 80 s");
     }
 
