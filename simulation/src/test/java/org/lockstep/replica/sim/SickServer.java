@@ -43,6 +43,10 @@ final class SickServer {
         world = simulation.world();
         sick = simulation.machine(
                 observers > 0 ? voters + 1 : 1 + world.random().nextInt(voters));
+        if (kind == Kind.EXHAUSTED_DISK) {
+            // A state copy needs more space than is left, so the server depends on its reserve file.
+            sick.volume().format(FreeDisk.AMPLE.bytes, FreeDisk.RESERVE_BYTES);
+        }
         healthy = IntStream.rangeClosed(1, voters)
                 .mapToObj(simulation::machine)
                 .filter(machine -> machine != sick)
