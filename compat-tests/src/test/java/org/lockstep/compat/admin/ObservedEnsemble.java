@@ -48,6 +48,7 @@ final class ObservedEnsemble implements AutoCloseable {
         processes = new EnsembleProcesses(kind, SIZE, EnsembleProcesses.Place.LOOPBACK, directory, server -> {
             options.add(server);
             server.patient()
+                    .withoutDemotions()
                     .heapMegabytes(128)
                     .set("4lw.commands.whitelist", "*")
                     .set("maxSessionTimeout", "900000")

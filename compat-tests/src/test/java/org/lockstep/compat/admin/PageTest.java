@@ -182,7 +182,8 @@ class PageTest {
         try (EnsembleProcesses ensemble = new EnsembleProcesses(EnsembleProcesses.Kind.LOCKSTEP, 4, 1,
                 EnsembleProcesses.Place.LOOPBACK, data, options -> {
                     ports.add(FreePorts.next());
-                    options.patient().heapMegabytes(128).set("admin.enableServer", "true").set("admin.serverAddress", "127.0.0.1")
+                    options.patient().withoutDemotions().heapMegabytes(128)
+                            .set("admin.enableServer", "true").set("admin.serverAddress", "127.0.0.1")
                             .set("admin.serverPort", Integer.toString(ports.get(ports.size() - 1)));
                 }); Browser browser = new Browser(profile)) {
             ensemble.start();

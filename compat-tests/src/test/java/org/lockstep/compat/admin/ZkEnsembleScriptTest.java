@@ -141,7 +141,7 @@ class ZkEnsembleScriptTest {
     void nobodyMayBeRestartedWhereAllAreNeeded() throws Exception {
         int port = FreePorts.next();
         Run start = script("start", "-p", Integer.toString(port), "-s", "fsyncPolicy=no-sync", "-s", "minView=3",
-                "-s", "failureTimeout=6000", "-s", "lagTimeout=off");
+                "-s", "failureTimeout=6000");
         assertEquals(0, start.code(), start.toString());
         for (String target : List.of("127.0.0.1:" + port, ensemble.resolve("1/zoo.cfg").toString())) {
             Run all = new ScriptRunner(directory, "zkStatus.sh").run(target);

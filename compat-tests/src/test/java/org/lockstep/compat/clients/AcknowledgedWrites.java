@@ -90,7 +90,7 @@ final class AcknowledgedWrites implements AutoCloseable {
         for (int server : servers) {
             ensemble.server(server).stop();
             settings.forEach(ensemble.options().get(server)::set);
-            Await.view(ensemble.server(server).start(), "1,2,3");
+            Await.member(ensemble.server(server).start());
             awaitMore();
         }
     }

@@ -99,6 +99,11 @@ public final class Await {
         return future.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /** Returns once the server is a member of a view, whoever else is. */
+    static void member(ServerProcess server) throws Exception {
+        until(server, () -> server.status("View: ").contains("; rank "));
+    }
+
     /** Returns once the server is in a view of exactly these members, such as {@code 1,2,3}. */
     public static void view(ServerProcess server, String members) throws Exception {
         until(server, () -> {

@@ -37,7 +37,7 @@ class DeadlyRequestEnsembleTest {
         options.heapMegabytes(options.serverId() <= largeCount ? LARGE_MEGABYTES : SMALL_MEGABYTES)
                 .jvmFlag("-XX:+ExitOnOutOfMemoryError").jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1")
                 .jvmFlag("-XX:MaxDirectMemorySize=256m") // it must be applying that fails, and not sending
-                .set("failureTimeout", "10000").set("lagTimeout", "off")
+                .set("failureTimeout", "10000").withoutDemotions() // a server that crashes twice must return to the view
                 .set("jute.maxbuffer", Integer.toString(REQUEST_BYTES + 1024));
     }
 

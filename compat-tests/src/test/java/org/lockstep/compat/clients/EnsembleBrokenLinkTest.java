@@ -59,7 +59,7 @@ class EnsembleBrokenLinkTest {
 
     private static void settings(ServerOptions options) {
         options.heapMegabytes(128).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1");
-        options.set("lagTimeout", "off"); // every view that is counted must be due to the link
+        options.withoutDemotions(); // every view that is counted must be due to the link
     }
 
     @Test

@@ -61,7 +61,7 @@ class EnsembleConfigFilesTest {
         for (int id = 1; id <= SERVERS; id++) {
             Path home = Files.createDirectories(home(id).resolve("data")).getParent();
             Files.writeString(home.resolve("data/myid"), id + "\n");
-            List<String> lines = new ArrayList<>(List.of("tickTime=500", "initLimit=20", "syncLimit=6", "lagTimeout=off",
+            List<String> lines = new ArrayList<>(List.of("tickTime=500", "initLimit=20", "syncLimit=6",
                     "dataDir=" + home.resolve("data"), "maxClientCnxns=60", "autopurge.snapRetainCount=3",
                     "autopurge.purgeInterval=1", "preAllocSize=1024", "admin.enableServer=false", "4lw.commands.whitelist=*"));
             if (kind.equals("dynamic")) {

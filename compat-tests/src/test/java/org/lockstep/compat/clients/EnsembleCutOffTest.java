@@ -47,7 +47,7 @@ class EnsembleCutOffTest {
             options.set("admin.enableServer", "true").set("admin.serverAddress", "127.0.0.1")
                     .set("admin.serverPort", Integer.toString(ADMIN_PORT));
         }
-    });
+    }).withoutDemotions(); // the same servers are killed again and again
 
     @Test
     void withoutAViewItRefusesClientsAndTheirSessionsWait() throws Exception {

@@ -28,8 +28,8 @@ import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.directory.DirectoryReplacement;
 
 /**
- * An ensemble of server processes for a test class: three voters, and observers behind them. Before each test all of them run,
- * serve, and know each other. Servers are numbered from 0, their ids from 1. Clients made here are closed after each test; after
+ * An ensemble of server processes for a test class: three voters, and observers behind them. Before each test all of them run
+ * and serve. Servers are numbered from 0, their ids from 1. Clients made here are closed after each test; after
  * the last one no Lockstep server's log may hold an error or a stack trace.
  */
 final class EnsembleExtension extends Cleanup implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback {
@@ -41,6 +41,7 @@ final class EnsembleExtension extends Cleanup implements BeforeAllCallback, Befo
 
     private final int observers;
     private final Consumer<ServerOptions> settings;
+    private boolean demotes = true;
     private EnsembleProcesses ensemble;
 
     EnsembleExtension(int observers, Consumer<ServerOptions> settings) {
@@ -48,11 +49,19 @@ final class EnsembleExtension extends Cleanup implements BeforeAllCallback, Befo
         this.settings = settings;
     }
 
+    /** No lagging member moves to standby, and each test begins with a view of all voters. */
+    EnsembleExtension withoutDemotions() {
+        demotes = false;
+        return this;
+    }
+
     private void allSettings(ServerOptions options) {
         options.tickTimeMillis(TICK_MILLIS).set("initLimit", "20").set("syncLimit", "6").heapMegabytes(128);
         options.jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1");
         options.set("maxSessionTimeout", Integer.toString(SESSION_TIMEOUT_MILLIS));
-        options.set("lagTimeout", "off"); // the tests count members and views, which a busy machine must not change
+        if (!demotes) {
+            options.withoutDemotions();
+        }
         settings.accept(options);
     }
 
@@ -69,7 +78,9 @@ final class EnsembleExtension extends Cleanup implements BeforeAllCallback, Befo
     public void beforeEach(ExtensionContext context) throws Exception {
         ensemble.launch();
         ensemble.awaitServing(PATIENCE);
-        awaitViewOfAll();
+        if (!demotes) {
+            awaitViewOfAll();
+        }
     }
 
     /** At Lockstep, waits until all voters are members again; elsewhere who serves is one. */

@@ -47,7 +47,7 @@ class EnsembleObserverTest {
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(1,
             options -> options.set("failureTimeout", Integer.toString(FAILURE_TIMEOUT_MILLIS)).set("slowTimeout", "30000")
-                    .set("heartbeatMillis", "125"));
+                    .set("heartbeatMillis", "125")).withoutDemotions();
 
     @Test
     void monitorsSeeWhatItIs() throws Exception {

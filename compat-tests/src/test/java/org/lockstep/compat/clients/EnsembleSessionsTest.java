@@ -36,7 +36,8 @@ import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 class EnsembleSessionsTest {
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0,
-            options -> options.set("failureTimeout", "3000").set("heartbeatMillis", "125"));
+            options -> options.set("failureTimeout", "3000").set("heartbeatMillis", "125"))
+            .withoutDemotions(); // each server fails several times, as a member
 
     private static final int TIMEOUT_MILLIS = 8_000;
     /** Of a session that is to end after one of {@link #TIMEOUT_MILLIS}, whatever a view change and ticks add to both. */

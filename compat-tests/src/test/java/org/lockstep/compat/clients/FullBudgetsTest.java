@@ -197,7 +197,6 @@ class FullBudgetsTest {
                 .set("maxSessionTimeout", String.valueOf(BulkSession.TIMEOUT_MILLIS))
                 .set("eventJournalBytes", "1m")
                 .set("fsyncPolicy", "no-sync")
-                .set("lagTimeout", "off")
                 .set("failureTimeout", "20000")
                 .set("slowTimeout", "60000")
                 .jvmFlag("-XX:+ExitOnOutOfMemoryError");

@@ -497,7 +497,7 @@ class KeepClientsTest {
         for (int id = 1; id <= 3; id++) {
             int serverId = id;
             servers.add(cleanup.closeLater(new RestartableServer(directory.resolve("server" + id), options -> {
-                options.patient().serverId(serverId).set("readonlymode.enabled", "true");
+                options.patient().withoutDemotions().serverId(serverId).set("readonlymode.enabled", "true");
                 options.set("initLimit", "10").set("syncLimit", "5").set("maxSessionTimeout", "" + LONG_TIMEOUT_MILLIS);
                 lines.forEach(line -> options.set("server." + (lines.indexOf(line) + 1), line));
             })));

@@ -45,12 +45,15 @@ class LongRequestsTest {
     private static final int SESSION_MILLIS = 120_000;
     private static final byte[] EMPTY = {};
 
-    /** The writer's server reads as a server alone does: a read that waits to be fresh hardly ever meets half a request. */
+    /**
+     * The writer's server reads as a server alone does: a read that waits to be fresh hardly ever meets half a request. Every read
+     * at a standby would wait so.
+     */
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, options -> InProcessServer.embed(options).patient()
             .set("minSessionTimeout", Integer.toString(SESSION_MILLIS)).set("maxSessionTimeout", Integer.toString(SESSION_MILLIS))
             .set("reconfigEnabled", "true")
-            .set("checkpointMillis", "100").set("reads", options.serverId() == 1 ? "local" : "linearizable"));
+            .set("checkpointMillis", "100").set("reads", options.serverId() == 1 ? "local" : "linearizable")).withoutDemotions();
 
     @BeforeAll
     static void onlyLockstep() {

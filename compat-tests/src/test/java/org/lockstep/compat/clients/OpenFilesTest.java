@@ -121,8 +121,9 @@ class OpenFilesTest {
 
     @Test
     void aServerRejoinsPeersThatAreAtTheirLimit() throws Exception {
+        // A server that is killed repeatedly must return to the view.
         EnsembleProcesses ensemble = new EnsembleProcesses(
-                3, directory, each -> limited(each).patient().set("logKeptBytes", "64k"));
+                3, directory, each -> limited(each).patient().withoutDemotions().set("logKeptBytes", "64k"));
         servers.add(ensemble);
         ensemble.start();
         ServerProcess first = ensemble.server(0);

@@ -30,11 +30,12 @@ class PausedServerTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void aClientThatGaveItsSessionUpCanRegisterAgain(int size, @TempDir Path directory) throws Exception {
+        // Demoting the server that thaws last could give the old session more time.
         try (EnsembleProcesses servers = EnsembleProcesses.standaloneOrEnsemble(
                         Kind.LOCKSTEP,
                         size,
                         directory,
-                        options -> options.tickTimeMillis(500).patient());
+                        options -> options.tickTimeMillis(500).patient().withoutDemotions());
                 CuratorFramework client = CuratorFrameworkFactory.newClient(
                         servers.connectString(), SESSION_MILLIS, SESSION_MILLIS, new RetryNTimes(100, 100))) {
             AtomicReference<ConnectionState> state = new AtomicReference<>();

@@ -66,7 +66,6 @@ abstract class ReconfigFixture {
                 "maxSessionTimeout=30000",
                 "initLimit=20",
                 "syncLimit=6",
-                "lagTimeout=off",
                 failureSetting,
                 "heartbeatMillis=125",
                 "bootstrap.wait=0",

@@ -28,7 +28,8 @@ import org.lockstep.compat.servers.ServerProcess;
 @Tag("slow")
 class ReconnectDifferentialTest {
     @RegisterExtension
-    static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, InProcessServer::embed);
+    static final EnsembleExtension ENSEMBLE =
+            new EnsembleExtension(0, InProcessServer::embed).withoutDemotions(); // each disruption must hit a member
 
     @TempDir
     Path directory;

@@ -46,6 +46,7 @@ class StandbyTest {
 
     @Test
     void aPausedServerKeepsItsClientsAndTheOrderOfTheirWrites() throws Exception {
+        ENSEMBLE.awaitViewOfAll();
         Writer healthy = new Writer(HEALTHY, "/healthy");
         List<Writer> writers = List.of(healthy, new Writer(PAUSED, "/first"), new Writer(PAUSED, "/second"));
         awaitProgress(writers);

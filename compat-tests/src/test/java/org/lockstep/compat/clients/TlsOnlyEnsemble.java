@@ -60,6 +60,7 @@ final class TlsOnlyEnsemble {
     void start(String clientAuth) throws Exception {
         Properties shared = new Properties();
         shared.putAll(Map.of("sslQuorum", "true", "ssl.clientAuth", clientAuth, "reconfigEnabled", "true"));
+        // The test checks what doctor says of a member, and follows its log with a backup.
         shared.putAll(Map.of("lagTimeout", "off", "failureTimeout", "6000", "slowTimeout", "30000"));
         shared.putAll(Map.of("heartbeatMillis", "125", "4lw.commands.whitelist", "srvr"));
         shared.put(

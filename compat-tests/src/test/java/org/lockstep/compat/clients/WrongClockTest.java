@@ -99,6 +99,7 @@ class WrongClockTest {
         int index = options.serverId() - 1;
         setClock(index, 0);
         options.patient()
+                .withoutDemotions() // two right clocks must outvote the wrong one
                 .heapMegabytes(128)
                 .set("extendedTypesEnabled", "true")
                 .jvmFlag("-Dznode.container.checkIntervalMs=100")

@@ -48,7 +48,7 @@ class RejoinTest {
         }
         if (KIND == Kind.LOCKSTEP) {
             // On a busy machine a server may say nothing for seconds; the one that dies is known to be dead at once.
-            options.set("fsyncPolicy", "no-sync").set("failureTimeout", "10000").set("slowTimeout", "30000").set("lagTimeout", "off");
+            options.set("fsyncPolicy", "no-sync").set("failureTimeout", "10000").set("slowTimeout", "30000");
         } else {
             options.set("forceSync", "no");
         }

@@ -41,7 +41,7 @@ class EnsembleDiskFaultTest {
     void aFailingDiskStopsItsServerOnly(String fault) throws Exception {
         Path arm = scratch.resolve("armed");
         try (EnsembleProcesses servers = new EnsembleProcesses(3, scratch, each -> {
-                    KilledEnsemble.configure(each.patient(), FsyncPolicy.DURABLE);
+                    KilledEnsemble.configure(each.patient().withoutDemotions(), FsyncPolicy.DURABLE); // the victim must fail as a member
             if (each.serverId() != VICTIM + 1) {
                 InProcessServer.embed(each);
             }

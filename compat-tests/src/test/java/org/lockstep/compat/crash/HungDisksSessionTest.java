@@ -109,7 +109,7 @@ class HungDisksSessionTest {
             ensemble.options()
                     .get(i)
                     .heapMegabytes(128)
-                    .set("lagTimeout", "off")
+                    .withoutDemotions() // every server must hang as a member
                     .set("admin.enableServer", "true")
                     .set("admin.serverAddress", ServerProcess.HOST)
                     .set("admin.serverPort", adminPorts.get(i).toString())

@@ -68,7 +68,6 @@ record KilledEnsemble(Path directory, int size, FsyncPolicy policy) {
     /** Short checkpoints, a small heap, a quick start. */
     static void configure(ServerOptions options, FsyncPolicy policy) {
         options.heapMegabytes(128).tickTimeMillis(500).set("fsyncPolicy", policy.key()).set("checkpointMillis", "300");
-        options.set("lagTimeout", "off");
         Recording.shortLived(options);
     }
 

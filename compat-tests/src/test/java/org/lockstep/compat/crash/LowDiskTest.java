@@ -97,7 +97,7 @@ class LowDiskTest {
     private void startEnsemble() throws IOException {
         var ensemble = new EnsembleProcesses(
                 EnsembleProcesses.Kind.LOCKSTEP, 3, EnsembleProcesses.Place.LOOPBACK, scratch, options -> {
-                    withLongSessions(options).patient();
+                    withLongSessions(options).patient().withoutDemotions();
                     if (options.serverId() == 3) {
                         onSmallDisk(options);
                     } else {

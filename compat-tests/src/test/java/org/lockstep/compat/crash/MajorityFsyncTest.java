@@ -42,6 +42,7 @@ class MajorityFsyncTest {
                 options.get(i)
                         .heapMegabytes(128)
                         .patient()
+                        .withoutDemotions()
                         .set("slowTimeout", EVICTION_MILLIS)
                         .environment(shim.delayFlush(HANG_MICROS, hangs(i)).environment());
             }

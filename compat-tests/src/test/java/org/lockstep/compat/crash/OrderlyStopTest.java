@@ -27,7 +27,6 @@ class OrderlyStopTest {
                 directory,
                 options -> options.set("forceSync", "no")
                         .set("restartGrace", "3600000")
-                        .set("lagTimeout", "off")
                         .jvmFlag("-Dlockstep.bootId=before"))) {
             ensemble.start();
             ensemble.server(2).stop();

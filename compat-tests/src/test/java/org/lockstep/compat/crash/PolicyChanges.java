@@ -53,6 +53,7 @@ final class PolicyChanges implements RecordedEnsemble.Operator {
     public void configure(ServerOptions options) {
         settings(options.serverId() == 2).forEach(options::set);
         // Only barriers and view changes fsync, so no background fsync can make up for a missing one.
+        options.withoutDemotions(); // any two servers must have been in the last view
         options.heedingHangup().set("maxUnsyncedMillis", "60000").set("checkpointMillis", "3600000");
     }
 

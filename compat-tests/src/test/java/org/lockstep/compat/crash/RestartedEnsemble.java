@@ -144,7 +144,6 @@ final class RestartedEnsemble {
         config.put("tickTime", "500");
         config.put("initLimit", "10");
         config.put("syncLimit", "5");
-        config.put("lagTimeout", "off");
         config.put("fsyncPolicy", policy.key());
         config.putAll(settings.getOrDefault(id, Map.of()));
         for (int peer = 1; peer <= size && size > 1; peer++) {

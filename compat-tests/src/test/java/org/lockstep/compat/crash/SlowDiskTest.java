@@ -55,7 +55,7 @@ class SlowDiskTest {
     private EnsembleProcesses ensemble(String policy, int heapMegabytes, int delayMicros, IntPredicate isSlow) throws IOException {
         return new EnsembleProcesses(3, scratch, options -> {
             Recording.shortLived(options);
-            options.set("fsyncPolicy", policy).set("slowTimeout", "2000").set("lagTimeout", "off").heapMegabytes(heapMegabytes);
+            options.set("fsyncPolicy", policy).set("slowTimeout", "2000").heapMegabytes(heapMegabytes);
             options.set("failureTimeout", "6000").set("heartbeatMillis", "125");
             if (isSlow.test(options.serverId() - 1)) {
                 slowDown(options, delayMicros);
@@ -142,6 +142,7 @@ class SlowDiskTest {
     @Test
     void aSlowDiskFillsNoHeap() throws Exception {
         try (EnsembleProcesses ensemble = ensemble("no-sync", 128, SLOW_MICROS, server -> server == SLOW)) {
+            ensemble.options().forEach(ServerOptions::withoutDemotions); // the slow server must stay a member
             ensemble.start();
             Files.createFile(slow());
             List<CompletableFuture<Void>> writers = new ArrayList<>();

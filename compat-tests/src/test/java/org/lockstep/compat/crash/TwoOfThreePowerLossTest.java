@@ -30,7 +30,7 @@ class TwoOfThreePowerLossTest {
 
     private static void set(ServerOptions options) {
         options.heapMegabytes(400).jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1").set("fsyncPolicy", "no-sync")
-                .set("failureTimeout", "10000").set("slowTimeout", "30000").set("lagTimeout", "off")
+                .set("failureTimeout", "10000").set("slowTimeout", "30000").withoutDemotions() // both must be in the last view
                 .set("logKeptBytes", "1m").set("checkpointMillis", "100");
         if (options.serverId() == OLD_STATE) {
             options.set("checkpointMillis", "3600000").set("checkpointBytes", "1g").set("maxUnsyncedMillis", "3000");

@@ -235,7 +235,7 @@ class BackupTest {
     /** A server that is left of an earlier restore of the same backup must not be taken for one of these. */
     private UUID idOfEnsembleFrom(Path restored, String name) throws IOException {
         try (EnsembleProcesses ensemble = new EnsembleProcesses(Kind.LOCKSTEP, TwoEnsembles.SERVERS, Place.LOOPBACK,
-                Files.createDirectory(directory.resolve(name)), options -> InProcessServer.embed(options).set("lagTimeout", "off"))) {
+                Files.createDirectory(directory.resolve(name)), InProcessServer::embed)) {
             TwoEnsembles.layOut(restored.resolve("version-2"), ensemble);
             ensemble.start().servers().forEach(ServerProcess::close);
             return ensembleId(ensemble.server(TwoEnsembles.SERVERS - 1).dataDir());

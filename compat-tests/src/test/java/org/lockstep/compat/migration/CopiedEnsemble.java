@@ -62,7 +62,7 @@ final class CopiedEnsemble implements AutoCloseable {
         processes = new EnsembleProcesses(kind, voters + observers, observers, Place.LOOPBACK, directory, each -> {
             each.heapMegabytes(128).set("maxSessionTimeout", Integer.toString(SESSION_MILLIS));
             // A batch outgrows the kept log, so older copies need a state transfer, as they would after hours.
-            settings.accept(each.set("lagTimeout", "off").set("logKeptBytes", "64k"));
+            settings.accept(each.set("logKeptBytes", "64k"));
         });
         reboot(all());
     }

@@ -118,7 +118,7 @@ class DiskSnapshotsTest {
 
     @Test
     void aVoterWithOtherWritesUnderTheSameViewIdsNeverServesThem() throws Exception {
-        start(Kind.LOCKSTEP, 3, 0, each -> {});
+        start(Kind.LOCKSTEP, 3, 0, ServerOptions::withoutDemotions);
         Client unaware = ensemble.newClient(1);
         Client witness = ensemble.newClient(1);
         ensemble.stop(2, 1, 3);
@@ -181,12 +181,7 @@ class DiskSnapshotsTest {
     @ParameterizedTest
     @CsvSource({"LOCKSTEP, 5, yes", "LOCKSTEP, 3, no", "APACHE, 3, yes", "APACHE, 5, yes"})
     void runningCopiesOfEveryServerServe(Kind kind, int voters, String forceSync) throws Exception {
-        start(
-                kind,
-                voters,
-                1,
-                each -> CopiedEnsemble.separateLog(
-                        each.set("lagTimeout", "auto").set("forceSync", forceSync)));
+        start(kind, voters, 1, each -> CopiedEnsemble.separateLog(each.set("forceSync", forceSync)));
         if (forceSync.equals("no")) {
             for (int id = 1; id <= voters; id++) {
                 ServerProcess server = ensemble.server(id);
@@ -293,7 +288,7 @@ class DiskSnapshotsTest {
     @ParameterizedTest
     @MethodSource("releasesWithoutAndWithLevel5")
     void copiesOfOneViewServeUnderMixedReleases(Release old) throws Exception {
-        start(Kind.LOCKSTEP, 3, 0, old::install);
+        start(Kind.LOCKSTEP, 3, 0, each -> old.install(each).withoutDemotions());
         ensemble.kill(1, 2, 3);
         ensemble.copy(1, 2, 3);
         ensemble.start(1, 2, 3);

@@ -69,6 +69,7 @@ class EnsembleUpgradeTest {
                 directory,
                 each -> options.add(old.install(each)
                         .patient()
+                        .withoutDemotions() // each killed server must return to the view
                         .heapMegabytes(192)
                         .set("maxSessionTimeout", Integer.toString(LiveClients.TIMEOUT_MILLIS))
                         .set("extendedTypesEnabled", "true")

@@ -48,8 +48,9 @@ final class KilledMove implements AutoCloseable {
 
     /** @param random moves the kills about; null: as soon as the moment has come */
     KilledMove(Path directory, Random random) throws Exception {
+        // Only the first is killed: three times, and always as a member.
         ensembles = new TwoEnsembles(directory, NODES, old -> old,
-                young -> young.serverId() == 1 ? young : InProcessServer.embed(young)); // only the first is killed
+                young -> (young.serverId() == 1 ? young : InProcessServer.embed(young)).withoutDemotions());
         this.random = random;
         script = new ScriptRunner(Files.createDirectories(directory.resolve("scripts")), "zkMigrate.sh")
                 .jvmFlags("-XX:+UseSerialGC", "-Xmx256m");

@@ -66,8 +66,7 @@ final class LabHosts implements AutoCloseable {
                     .host(network.clientAddress(i))
                     .commandPrefix(network.commandPrefix(i))
                     .heapMegabytes(128)
-                    .jvmFlag("-Dlockstep.bootId=" + UUID.randomUUID())
-                    .set("lagTimeout", "off");
+                    .jvmFlag("-Dlockstep.bootId=" + UUID.randomUUID());
             all.add(new Host(
                     i % 3 + 1,
                     network.peerAddress(i),

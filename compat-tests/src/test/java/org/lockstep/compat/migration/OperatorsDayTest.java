@@ -144,6 +144,7 @@ class OperatorsDayTest {
     }
 
     private void moveToLockstep(LiveClients clients) throws Exception {
+        // The backup follows server 1 only, which must therefore stay a member.
         run("zkEnsemble.sh", "start", "-p", Integer.toString(port), "-s", "maxSessionTimeout=" + SESSION_MILLIS,
                 "-s", "failureTimeout=6000", "-s", "slowTimeout=30000", "-s", "lagTimeout=off", "-s", "heartbeatMillis=125", "-s",
                 "DigestAuthenticationProvider.superDigest=" + TwoEnsembles.SUPER_DIGEST, "-s", "extendedTypesEnabled=true", lockstep.toString());

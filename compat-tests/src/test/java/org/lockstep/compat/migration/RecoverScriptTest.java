@@ -133,7 +133,7 @@ class RecoverScriptTest {
 
     @Test
     void aMemberOfTheLastViewHasEveryAcknowledgedWriteAndSession() throws Exception {
-        create(3, each -> {});
+        create(3, ServerOptions::withoutDemotions);
         ensemble.start();
         killUnderLoad(2000);
         ServerProcess survivor = ensemble.server(0);

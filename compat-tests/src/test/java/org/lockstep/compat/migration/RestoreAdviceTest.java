@@ -37,7 +37,7 @@ class RestoreAdviceTest {
     }
 
     private void restoreCopiesOfDifferentAges(Consumer<ServerOptions> settings) throws Exception {
-        start(settings);
+        start(settings.andThen(ServerOptions::withoutDemotions)); // the advice depends on the views in the copies
         ensemble.copyInTurn(1, 2, 3);
         ensemble.kill(1, 2, 3);
         ensemble.restore(1, 2, 3);

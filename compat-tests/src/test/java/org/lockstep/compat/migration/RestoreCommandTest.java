@@ -50,6 +50,7 @@ class RestoreCommandTest {
 
     private EnsembleProcesses servers() throws Exception {
         return new EnsembleProcesses(Kind.LOCKSTEP, SERVERS, Place.LOOPBACK, directory, options -> {
+            options.withoutDemotions(); // a standby's snapshot could lack the last writes
             options.patient().heapMegabytes(128).jvmFlag("-XX:TieredStopAtLevel=1").jvmFlag("-XX:+UseSerialGC")
                     .set("DigestAuthenticationProvider.superDigest", TwoEnsembles.SUPER_DIGEST).set("extendedTypesEnabled", "true");
             if (options.serverId() == 1) {

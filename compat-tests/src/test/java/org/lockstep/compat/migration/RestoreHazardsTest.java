@@ -81,6 +81,7 @@ class RestoreHazardsTest {
         start(
                 0,
                 each -> each.adminPort(FreePorts.next())
+                        .withoutDemotions() // the backup follows server 1 only
                         .set("logKeptBytes", "1g")
                         .jvmFlag("-Dzookeeper.DigestAuthenticationProvider.superDigest=" + digest));
         ensemble.kill(1, 2, 3);
@@ -124,7 +125,7 @@ class RestoreHazardsTest {
     @Tag("release")
     @Test
     void aReusedZxidIsNoticedAfterARollingRestart() throws Exception {
-        start(0, each -> {});
+        start(0, ServerOptions::withoutDemotions);
         Client witness = ensemble.newClient(1);
         ensemble.copyInTurn(1, 2, 3);
         ensemble.write(1, "lost");

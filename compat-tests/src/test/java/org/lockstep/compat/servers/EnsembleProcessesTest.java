@@ -43,7 +43,7 @@ class EnsembleProcessesTest {
     void aServerThatIsCutOffOrFrozenLeavesTheView() throws Exception {
         assertEquals(Optional.empty(), NetworkLab.unavailableReason());
         try (EnsembleProcesses ensemble = new EnsembleProcesses(Kind.LOCKSTEP, 3, Place.SEPARATE_HOSTS, directory,
-                options -> options.set("lagTimeout", "off"))) {
+                options -> {})) {
             ServerProcess cut = ensemble.start().server(0);
             ensemble.cutFromPeers(0);
             Await.view(ensemble.server(1), "2,3");

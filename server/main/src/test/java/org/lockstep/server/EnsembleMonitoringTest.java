@@ -63,7 +63,10 @@ class EnsembleMonitoringTest {
 
     @Test
     void everyRoleHasItsFieldsAndCountsWrites() throws Exception {
-        ensemble = new EmbeddedEnsemble(directory, "durable", 4).withObserver(4).patient();
+        ensemble = new EmbeddedEnsemble(directory, "durable", 4)
+                .withObserver(4)
+                .patient()
+                .withoutDemotions();
         form(4);
         try (TestClient client = ensemble.client(2)) {
             for (int i = 0; i < WRITES; i++) {

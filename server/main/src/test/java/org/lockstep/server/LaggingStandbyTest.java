@@ -20,8 +20,10 @@ class LaggingStandbyTest {
 
     @Test
     void noMemberMayStopUntilTheStandbyHasCaughtUp(@TempDir Path dir) throws Exception {
-        try (EmbeddedEnsemble ensemble =
-                new EmbeddedEnsemble(dir, "no-sync", 3).patient().with(3, "standby", "true")) {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "no-sync", 3)
+                .patient()
+                .withoutDemotions()
+                .with(3, "standby", "true")) {
             MonitoredServer first = new MonitoredServer(ensemble, 1);
             ensemble.startAll();
             ensemble.awaitView(2, 1, 2);

@@ -287,8 +287,8 @@ class HostMoveTest {
 
     private void configure(int id, List<Integer> listed) throws IOException {
         Files.writeString(Files.createDirectories(dataDir(id)).resolve("myid"), id + "\n");
-        List<String> lines = new ArrayList<>(List.of(
-                "dataDir=" + dataDir(id), "lagTimeout=off", "admin.enableServer=false", "4lw.commands.whitelist=*"));
+        List<String> lines = new ArrayList<>(
+                List.of("dataDir=" + dataDir(id), "admin.enableServer=false", "4lw.commands.whitelist=*"));
         listed.forEach(each ->
                 lines.add("server.%d=127.0.0.1:%d:1;127.0.0.1:%d".formatted(each, peerPorts[each], clientPorts[each])));
         Files.write(zooCfg(id), lines);

@@ -175,7 +175,7 @@ class StatusDiscoveryTest {
     private void start(IntFunction<String> host, IntFunction<String> suffix, IntFunction<Map<String, String>> own)
             throws Exception {
         Properties shared = new Properties();
-        shared.putAll(Map.of("fsyncPolicy", "no-sync", "lagTimeout", "off", "admin.enableServer", "false"));
+        shared.putAll(Map.of("fsyncPolicy", "no-sync", "admin.enableServer", "false"));
         for (int id = 1; id <= 3; id++) {
             shared.setProperty("server." + id, host.apply(id) + ":" + FreePorts.next() + ":1" + suffix.apply(id));
         }

@@ -63,11 +63,16 @@ public final class ServerOptions {
     }
 
     /**
-     * For an ensemble in which nobody is meant to fail: a busy machine does not pass for a dead or lagging server. Such servers
+     * For an ensemble in which nobody is meant to fail: a busy machine does not pass for a dead server. Such servers
      * need fewer heartbeats, which saves processor time.
      */
     public ServerOptions patient() {
-        return set("failureTimeout", "6000").set("slowTimeout", "30000").set("lagTimeout", "off").set("heartbeatMillis", "125");
+        return set("failureTimeout", "6000").set("slowTimeout", "30000").set("heartbeatMillis", "125");
+    }
+
+    /** No lagging member moves to standby. For a test that counts views, or whose subject needs certain members. */
+    public ServerOptions withoutDemotions() {
+        return set("lagTimeout", "off");
     }
 
     /** For a server on loopback that is sent SIGHUP: it would not hear that when whoever has started the tests ignores it. */

@@ -60,7 +60,12 @@ class BarrierPathsTest {
     @Test
     @Tag("slow")
     void barriersHoldThroughAnObserverAndAcrossViewChanges() throws Exception {
-        configure("no-sync", OBSERVER).withObserver(OBSERVER).patient().with("barrierPaths", "/locks");
+        // Servers 2 and 3 must be members when the power fails.
+        configure("no-sync", OBSERVER)
+                .withObserver(OBSERVER)
+                .patient()
+                .withoutDemotions()
+                .with("barrierPaths", "/locks");
         ensemble.form();
         List<DiskSnapshot> disks = new ArrayList<>();
         try (TestClient client = ensemble.client(OBSERVER)) {

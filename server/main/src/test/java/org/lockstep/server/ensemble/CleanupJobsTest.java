@@ -46,10 +46,14 @@ class CleanupJobsTest {
         assertEquals(List.of(), ensemble.failures);
     }
 
-    /** Leaves tables, value files and segments on every server. */
-    private void formWithData() throws Exception {
-        ensemble = new EmbeddedEnsemble(temp, "durable", 3)
+    private EmbeddedEnsemble threeServers() {
+        return new EmbeddedEnsemble(temp, "durable", 3)
                 .with(3, "dataLogDir", temp.resolve("log3").toString());
+    }
+
+    /** Leaves tables, value files and segments on every server. */
+    private void formWithData(EmbeddedEnsemble three) throws Exception {
+        ensemble = three;
         ensemble.form();
         write("/a");
         restartAll("true");
@@ -105,7 +109,7 @@ class CleanupJobsTest {
 
     @Test
     void jobsThatGoByNameOrAgeInterruptNobody() throws Exception {
-        formWithData();
+        formWithData(threeServers());
         try (TestClient client = ensemble.client(1)) {
             shell("find server? log3 -type f -exec touch -c -t 202001010000 {} +\n" + BY_NAME);
             for (int id : ALL) {
@@ -124,7 +128,7 @@ class CleanupJobsTest {
 
     @Test
     void allServersRestoreAllTheirFiles() throws Exception {
-        formWithData();
+        formWithData(threeServers());
         String files = "find server? log3 -type f ! -name myid ";
         String kinds = shell(files);
         assertTrue(kinds.contains(".table") && kinds.contains(".values") && kinds.contains("tail.segment"), kinds);
@@ -160,7 +164,7 @@ class CleanupJobsTest {
     /** An older release has no second link to the log. */
     @Test
     void recoverFindsTheDataThatAllServersHaveQuarantined() throws Exception {
-        formWithData();
+        formWithData(threeServers().withoutDemotions()); // server 1 must have every write
         ALL.forEach(ensemble::stop);
         shell("rm */lockstep-3/tail.keep.* server2/lockstep-3/FORMAT\n" + BY_NAME);
         ensemble.startAll();

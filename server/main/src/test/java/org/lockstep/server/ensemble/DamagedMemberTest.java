@@ -131,7 +131,7 @@ class DamagedMemberTest {
             createNeedle(ensemble, 3);
             ensemble.stop(3);
             ensemble.start(3);
-            ensemble.awaitView(2, 1, 2, 3);
+            ensemble.awaitMember(2, 3);
             awaitUntil(ensemble, () -> isChecked(ensemble.server(3)));
             assertEquals(0, setAside(3), "it is sound");
 
@@ -139,7 +139,7 @@ class DamagedMemberTest {
             StateTables.flip(ensemble.dataDir(3), NEEDLE);
             ensemble.start(3);
             awaitUntil(ensemble, () -> setAside(3) == 1);
-            ensemble.awaitView(3, 1, 2, 3);
+            ensemble.awaitMember(3, 3);
             assertHas(ensemble, 3, "/parent/read");
         }
     }
@@ -160,7 +160,7 @@ class DamagedMemberTest {
                 hideLastEntries(file(3, "state.mdb"), owner.sessionId);
                 ensemble.start(3);
                 assertEquals(1, setAside(3));
-                ensemble.awaitView(2, 1, 2, 3);
+                ensemble.awaitMember(2, 3);
                 assertHas(ensemble, 3, "/later");
             }
         }

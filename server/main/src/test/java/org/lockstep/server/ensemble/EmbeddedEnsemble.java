@@ -80,9 +80,14 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         return this;
     }
 
-    /** Nobody is voted out for standing still some seconds. Each change of view takes seconds then: for tests that have none. */
+    /** A pause of a few seconds is no failure, though it can be a demotion. A failure then takes seconds to notice. */
     public EmbeddedEnsemble patient() {
         return with("failureTimeout", "6000");
+    }
+
+    /** No lagging member moves to standby. For a test that counts views, or whose subject needs certain members. */
+    public EmbeddedEnsemble withoutDemotions() {
+        return with("lagTimeout", "off");
     }
 
     /** Lets any client change the membership, down to one server. */
@@ -162,7 +167,6 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         cfg.setProperty("initLimit", "10");
         cfg.setProperty("syncLimit", "5");
         cfg.setProperty("slowTimeout", "60000");
-        cfg.setProperty("lagTimeout", "off"); // or a busy machine could keep a server on standby for minutes
         cfg.setProperty("maxSessionTimeout", "600000");
         cfg.setProperty("maxClientCnxns", "0");
         cfg.setProperty("4lw.commands.whitelist", "*");
@@ -302,6 +306,17 @@ public final class EmbeddedEnsemble implements AutoCloseable {
             }
             Thread.sleep(10);
         }
+    }
+
+    /** Waits until this server is a member of view {@code viewId} or a later one, whoever else is. */
+    public void awaitMember(long viewId, int id) throws Exception {
+        await("server " + id + " is a member of view " + viewId, () -> {
+            try {
+                return server(id).viewId() >= viewId;
+            } catch (RejectedExecutionException e) {
+                return false; // it starts over with another state
+            }
+        });
     }
 
     private boolean areInView(long viewId, List<Integer> ids) {

@@ -98,7 +98,7 @@ class EnsembleTest {
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync", "write-barrier"})
     void eachServerMayLeaveAndReturn(String policy) throws Exception {
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3)) {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3).withoutDemotions()) {
             ensemble.form();
             int[][] others = {{2, 3}, {1, 3}, {1, 2}};
             for (int id = 1; id <= 3; id++) {
@@ -159,7 +159,7 @@ class EnsembleTest {
                     ensemble.awaitView(2, 1, 3);
                     return null;
                 });
-                ensemble.awaitView(3, 1, 2, 3);
+                ensemble.awaitMember(3, 2);
                 assertEquals("x", read(sleeper, "/meanwhile-19"));
                 assertEquals(0, bystander.create("/afterwards", "x").err());
                 try (TestClient resumed = new TestClient(ensemble.clientPort(2), sleeper.sessionId, sleeper.password, 0)) {
@@ -236,7 +236,8 @@ class EnsembleTest {
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync"})
     void aServerWithAnEmptyDiskGetsACopyOfTheState(String policy) throws Exception {
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3).with("checkpointMillis", "100")) {
+        // Server 3 must be a member until the logs are trimmed: they are kept for a standby that lags.
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3).with("checkpointMillis", "100").withoutDemotions()) {
             ensemble.form();
             BooleanSupplier passed = ensemble.checkpointsPassed(1, 2, 3);
             for (int round = 0; round < 8 || !passed.getAsBoolean(); round++) {

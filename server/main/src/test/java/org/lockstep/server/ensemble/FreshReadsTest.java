@@ -90,7 +90,7 @@ class FreshReadsTest {
     @Test
     void aServerThatStoodStillAnswersNoReadFromThePast() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "no-sync", 3).with("minSessionTimeout", "600000")
-                .with("maxSessionTimeout", "600000").with("lagTimeout", "auto")) {
+                .with("maxSessionTimeout", "600000")) {
             ensemble.form();
             try (TestClient writer = new TestClient(ensemble.clientPort(1)); TestClient reader = new TestClient(ensemble.clientPort(3))) {
                 writer.create("/n", "old");

@@ -101,7 +101,8 @@ class LostVolumeDataTest {
                 .with("maxUnsyncedMillis", "60000")
                 .with("checkpointMillis", "3600000")
                 .with("barrierPaths", "/barrier")
-                .patient();
+                .patient()
+                .withoutDemotions();
         if (size == 1) {
             ensemble.listing(1);
         }

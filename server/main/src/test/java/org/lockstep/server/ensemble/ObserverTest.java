@@ -33,10 +33,8 @@ class ObserverTest {
     @TempDir
     Path dir;
 
-    private EmbeddedEnsemble ensemble(String policy) throws Exception {
-        EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, OBSERVER).withObserver(OBSERVER).patient();
-        ensemble.form();
-        return ensemble;
+    private EmbeddedEnsemble ensemble(String policy) {
+        return new EmbeddedEnsemble(dir, policy, OBSERVER).withObserver(OBSERVER).patient();
     }
 
     private static void assertSees(TestClient client, String path) throws Exception {
@@ -49,6 +47,7 @@ class ObserverTest {
     @ValueSource(strings = {"durable", "no-sync", "write-barrier"})
     void howeverMuchIsWrittenItGoesOnServing(String policy) throws Exception {
         try (EmbeddedEnsemble ensemble = ensemble(policy)) {
+            ensemble.form();
             ensemble.with("maxUnsyncedBytes", "4096");
             ensemble.stop(OBSERVER);
             ensemble.start(OBSERVER);
@@ -66,7 +65,8 @@ class ObserverTest {
 
     @Test
     void itServesAgainInTheViewThatItLeft() throws Exception {
-        try (EmbeddedEnsemble ensemble = ensemble("durable")) {
+        try (EmbeddedEnsemble ensemble = ensemble("durable").withoutDemotions()) {
+            ensemble.form();
             try (TestClient there = new TestClient(ensemble.clientPort(1)); TestClient here = ensemble.client(OBSERVER)) {
                 there.createMany("before", 5, 10);
                 assertSees(here, "/before4");

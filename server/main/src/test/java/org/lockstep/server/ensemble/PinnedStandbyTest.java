@@ -26,7 +26,7 @@ class PinnedStandbyTest {
     Path dir;
 
     private EmbeddedEnsemble withThirdPinned(String policy) {
-        return new EmbeddedEnsemble(dir, policy, 3).with(3, "standby", "true");
+        return new EmbeddedEnsemble(dir, policy, 3).with(3, "standby", "true").withoutDemotions();
     }
 
     /** Each set expects the version that the one before has left, so a repeated, lost or late one fails. */

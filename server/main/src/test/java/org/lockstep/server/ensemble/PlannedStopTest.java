@@ -26,7 +26,8 @@ class PlannedStopTest {
 
     @Test
     void aMemberLeavesTheViewAndAnswersWhatItApplied() throws Exception {
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3).patient()) {
+        try (EmbeddedEnsemble ensemble =
+                new EmbeddedEnsemble(dir, "durable", 3).patient().withoutDemotions()) {
             ensemble.form();
 
             int answered = stopUnderLoad(ensemble, 1, "/n");

@@ -121,7 +121,7 @@ class RecoveryTest {
     /** Follows "Renumber servers" in operations.md. */
     @Test
     void twoHostsSwapTheirIds() throws Exception {
-        ensemble = new EmbeddedEnsemble(temp, "no-sync", 3);
+        ensemble = new EmbeddedEnsemble(temp, "no-sync", 3).withoutDemotions(); // server 1 must be in the last view
         ensemble.form();
         TestClient client = ensemble.client(1);
         long zxid = createEphemeral(client, "/lock");

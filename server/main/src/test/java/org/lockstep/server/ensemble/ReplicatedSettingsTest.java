@@ -60,8 +60,9 @@ class ReplicatedSettingsTest {
 
     @Test
     void theStricterValueIsInForceUntilAllVotersAskForTheOther() throws Exception {
+        // Server 1 must be a member when its log changes its policy.
         try (LogLines log = new LogLines();
-                EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3)) {
+                EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3).withoutDemotions()) {
             ensemble.with(1, "skipACL", "yes").with(1, "fsyncPolicy", "no-sync").form();
             try (TestClient client = ensemble.client(1)) {
                 assertEquals(

@@ -54,11 +54,13 @@ class RollingBackupTest {
 
     @Test
     void everyMomentOfARollingRestartCanBeRestored() throws Exception {
+        // The backup follows only members, and the test waits for it to use each server.
         Path backups = directory.resolve("backups");
         List<Long> moments = new ArrayList<>();
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (EmbeddedEnsemble ensemble =
-                new EmbeddedEnsemble(directory, "no-sync", SERVERS).with("checkpointMillis", "50")) {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(directory, "no-sync", SERVERS)
+                .with("checkpointMillis", "50")
+                .withoutDemotions()) {
             ensemble.form();
             List<SnapshotSource> sources = new ArrayList<>();
             for (int id = 1; id <= SERVERS; id++) {
