@@ -17,6 +17,7 @@ final class LeakingClient {
 
     private static final int XID = ClientLine.ADD_WATCH_XID;
     private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int EPHEMERAL_SEQUENTIAL = 3;
     private static final int UNANSWERED = Integer.MIN_VALUE;
     private static final long PAUSE_NANOS = 20 * MILLI;
 
@@ -48,6 +49,14 @@ final class LeakingClient {
         boolean exists = error == ErrorCode.OK || error == ErrorCode.NODE_EXISTS;
         count += exists ? 1 : 0;
         return exists;
+    }
+
+    /** Creates an ephemeral without data. */
+    boolean register() {
+        JuteWriter create = ClientLine.request(XID, OpCode.CREATE).writeString("/instance");
+        create.writeBuffer(new byte[0]);
+        create.writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone");
+        return call(create.writeInt(EPHEMERAL_SEQUENTIAL)) == ErrorCode.OK;
     }
 
     /** Adds to the log, but not to the state. */

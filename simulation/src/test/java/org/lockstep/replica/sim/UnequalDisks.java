@@ -25,6 +25,9 @@ final class UnequalDisks {
     /** More than the small disk can take, even with its reserve file. */
     private static final long BACKLOG_BYTES = 10 * MEBIBYTE;
 
+    /** The space that is claimed for deleting them is more than a full server has, even with its reserve file. */
+    private static final int EPHEMERALS = 1500;
+
     private static final int RANDOM_PHASES = 12;
 
     enum Scenario {
@@ -40,6 +43,12 @@ final class UnequalDisks {
         NEEDED_FOR_THE_VIEW(UnequalDisks::needForView),
         /** The full server is needed, and what it has missed fits only with its reserve file. */
         NEEDED_AND_ABLE(UnequalDisks::needWithReserveFile),
+        /** The full server is needed, and has missed many ephemerals, which take little space. */
+        NEEDED_AFTER_EPHEMERALS(UnequalDisks::needAfterEphemerals),
+        /** The small server was down, and a restart needs it. The overwrites that it has missed fit, but not twice. */
+        NEEDED_AFTER_OVERWRITES(UnequalDisks::needAfterOverwrites),
+        /** The same after a leak, which fits in its log but not in its state as well. It is restarted. */
+        NEEDED_AFTER_A_LEAK(UnequalDisks::needAfterLeak),
         /** The leak is deleted bit by bit, and resumes just when the full server has deleted its own state. */
         LEAK_IS_DELETED(run -> {
             run.outgrow(BACKLOG_BYTES);
@@ -174,6 +183,40 @@ final class UnequalDisks {
             restart(others.subList(1, 2));
         }
         requireWrites();
+    }
+
+    private void needAfterEphemerals() {
+        outgrow(0);
+        for (int i = 0; i < EPHEMERALS; i++) {
+            require(leak.register(), "writes fail%n%s", simulation);
+        }
+        pass(2 * SECOND);
+        others.get(1).kill(false);
+        requireWrites();
+    }
+
+    private void needAfterOverwrites() {
+        missAndRestart(leak::overwrite);
+        requireWrites();
+    }
+
+    private void needAfterLeak() {
+        missAndRestart(leak::create);
+        for (int i = 0; i < 3; i++) {
+            pass(6 * SECOND);
+            require(hasStopped(), "the full server does not say so%n%s", simulation);
+            restart(List.of(small));
+        }
+    }
+
+    private void missAndRestart(BooleanSupplier write) {
+        write(leak::create, LeakingClient.VALUE_BYTES);
+        pass(2 * SECOND);
+        small.kill(false);
+        write(write, BACKLOG_BYTES);
+        pass(2 * SECOND);
+        others.get(0).kill(false);
+        restart(List.of(others.get(1), small));
     }
 
     private void deleteLeak() {

@@ -24,7 +24,7 @@ class UnequalDisksTest {
     private static final String DELETES = "has deleted its state for a copy that does not fit";
 
     enum Fault {
-        SIZES_ARE_IGNORED(Scenario.OWN_RESTART, BEGINS, edit(POLICY, "asksSizes ?", "false ?")),
+        SIZES_ARE_IGNORED(Scenario.OWN_RESTART, BEGINS, edit(POLICY, "Growth(asksSizes)", "Growth(false)")),
         A_START_FORGETS_THE_RESERVE_FILE(
                 Scenario.OWN_RESTART, BEGINS, edit("replica/space/FreeSpace", " - releasedBytes <", " <")),
         EVERY_RESTART_IS_JOINED(
@@ -44,6 +44,12 @@ class UnequalDisksTest {
         A_NEW_PROCESS_IS_NOT_TOLD(Scenario.RESTART_BESIDE_A_LOW_MEMBER, EXITS, edit(POLICY, "|| hearsNewProcess", "")),
         ANY_BASE_IS_STORED(
                 Scenario.NEEDED_FOR_A_RESTART, EXITS, edit(HEADROOM, "admits = bytes == 0", "admits = true")),
+        A_BASE_MUST_ALWAYS_FIT_TWICE(
+                Scenario.NEEDED_AFTER_OVERWRITES,
+                "no write completes",
+                edit(HEADROOM, "isLastResort ? 0 : bytes", "bytes")),
+        A_BASE_NEEDS_NO_SPACE_IN_THE_STATE(
+                Scenario.NEEDED_AFTER_A_LEAK, EXITS, edit(HEADROOM, "max(stateGrowth.getAsLong(),", "max(0,")),
         ANY_FEED_IS_STORED(Scenario.NEEDED_FOR_THE_VIEW, EXITS, edit(HEADROOM, "if (bytes == 0)", "if (true)")),
         THE_RESERVE_FILE_TAKES_THE_COPYS_SPACE(
                 Scenario.LEAK_IS_DELETED_AFTER_A_RESTART,

@@ -1,6 +1,7 @@
 package org.lockstep.replica.space;
 
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -22,9 +23,12 @@ public final class Headroom implements CatchUpSpace {
     private final RunningCore current;
     private Supplier<FreeSpace> freeSpace = () -> FreeSpace.UNLIMITED;
     private boolean usesLastQuarter;
+    private boolean isLastResort;
+    private LongSupplier stateGrowth = () -> 0;
     private long growthBytes;
     private long refusedBytes;
     private long refusedInViewId;
+    private boolean wasRefusedAsLastResort;
 
     private FreeSpace lastMeasurement = FreeSpace.UNLIMITED;
     /** Feeds that were admitted since the last measurement, and just before it. It may show none of them yet. */
@@ -49,9 +53,19 @@ public final class Headroom implements CatchUpSpace {
         usesLastQuarter = value;
     }
 
-    /** By how much the state is expected to grow until this server has caught up. */
-    void setGrowthBytes(long bytes) {
-        growthBytes = bytes;
+    /** @param bytes by how much the state is expected to grow until this server has caught up */
+    void setStateGrowth(LongSupplier bytes) {
+        stateGrowth = bytes;
+    }
+
+    /** Whether that growth must fit before any of the backlog is stored. To be called with every tick. */
+    void setChecksGrowth(boolean value) {
+        growthBytes = value ? stateGrowth.getAsLong() : 0;
+    }
+
+    /** While this is set, a base needs space only for itself and the known growth, not for the worst case. */
+    void setLastResort(boolean value) {
+        isLastResort = value;
     }
 
     /** How much this server may still store. Negative if it has already stored more. */
@@ -61,7 +75,8 @@ public final class Headroom implements CatchUpSpace {
 
     /** The least that catching up is known to need. A refusal lapses with its view, whose base may never be needed. */
     long neededBytes() {
-        return Math.max(growthBytes, refusedInViewId == decidedViewId() ? refusedBytes : 0);
+        boolean isStillRefused = refusedInViewId == decidedViewId() && (wasRefusedAsLastResort || !isLastResort);
+        return Math.max(growthBytes, isStillRefused ? refusedBytes : 0);
     }
 
     boolean fits(long bytes) {
@@ -90,13 +105,17 @@ public final class Headroom implements CatchUpSpace {
         return neededBytes() == 0 || fits(neededBytes());
     }
 
-    /** None of it is applied before the view has begun, so the space for that must be left. */
+    /**
+     * None of it is applied before the view has begun, so the space for that must be left. The state can grow by more
+     * than these bytes, because an earlier attempt may have stored a part of the base.
+     */
     @Override
     public LongPredicate beginBase() {
         long availableAtStart = availableBytes();
         return bytes -> {
-            boolean admits = bytes == 0 || COPIES * bytes <= availableAtStart && fits(bytes);
-            setRefused(admits ? 0 : COPIES * bytes);
+            long applyBytes = Math.max(stateGrowth.getAsLong(), isLastResort ? 0 : bytes);
+            boolean admits = bytes == 0 || bytes + applyBytes <= availableAtStart && fits(applyBytes);
+            setRefused(admits ? 0 : bytes + applyBytes);
             return admits;
         };
     }
@@ -104,6 +123,7 @@ public final class Headroom implements CatchUpSpace {
     private void setRefused(long bytes) {
         refusedBytes = bytes;
         refusedInViewId = decidedViewId();
+        wasRefusedAsLastResort = isLastResort;
     }
 
     private long decidedViewId() {

@@ -107,6 +107,8 @@ public final class LowDiskPolicy {
         this.headroom = headroom;
         this.sizes = sizes;
         this.smallerState = new SmallerStateCopy(sizes, transfers);
+        headroom.setStateGrowth(() ->
+                sizes.growthBytes(status().countedVoterIds()) - headroom.space().stateOnlyBytes());
     }
 
     /**
@@ -184,9 +186,12 @@ public final class LowDiskPolicy {
     private void updateHeadroom(FreeSpace space) {
         boolean isOutside = !status().role().isInView();
         headroom.setUsesLastQuarter(isOutside && isNeeded() || space.isLow() && isGrowthRefused());
-        // The sizes are estimates, so they keep a server only from its reserve. Other space is worth a try.
-        boolean asksSizes = isOutside && space.livesOffReserve();
-        headroom.setGrowthBytes(asksSizes ? sizes.growthBytes(status().countedVoterIds()) - space.stateOnlyBytes() : 0);
+        // Refusing a base that probably fits would now keep all writes waiting.
+        boolean isLastResort = isOutside && isRecovering && !space.isLow() && isCertainlyNeeded();
+        headroom.setLastResort(isLastResort);
+        // The sizes are estimates, so they guard only the reserve and its file. Other space is worth a try.
+        boolean asksSizes = isOutside && space.livesOffReserve() || isLastResort;
+        headroom.setChecksGrowth(asksSizes);
     }
 
     /** Another program may take the released space for good, so a mere suspicion of being needed is not enough. */

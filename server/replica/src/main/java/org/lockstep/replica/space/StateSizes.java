@@ -18,6 +18,10 @@ import org.lockstep.state.machine.StateMachine;
 @NullMarked
 public final class StateSizes {
     private static final String KEY = "stateSize";
+    /** Not announced by release 0.7.0, nor by a server that has had no ephemerals. */
+    private static final String EPHEMERALS_KEY = "ephemerals";
+
+    private static final Pattern COUNT = Pattern.compile("\\d{1,10}");
     /** The size, then the view and index of the last checkpoint. */
     private static final Pattern ANNOUNCEMENT = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\d{1,18})");
 
@@ -25,13 +29,17 @@ public final class StateSizes {
     /** The least that the store claims for deleting an ephemeral. */
     private static final int EPHEMERAL_CLAIM_BYTES = 3 << 10;
 
-    /** @param growthBytes by how much it is larger than this server's state; negative if it is smaller */
-    record NewerState(Position checkpoint, long growthBytes) {}
+    /**
+     * @param growthBytes by how much it is larger than this server's state; negative if it is smaller
+     * @param claimedBytes the part of that which is only claimed for deleting ephemerals, and is not stored
+     */
+    record NewerState(Position checkpoint, long growthBytes, long claimedBytes) {}
 
     private final StateMachine state;
     private final Supplier<Position> applied;
     private final ReplicaSettings settings;
     private byte @Nullable [] announcedMark;
+    private long announcedEphemerals;
 
     public StateSizes(StateMachine state, Supplier<Position> applied, ReplicaSettings settings) {
         this.state = state;
@@ -43,6 +51,10 @@ public final class StateSizes {
     void announce() {
         if (state.mark() != announcedMark) {
             announcedMark = state.mark();
+            if (state.ephemeralCount() != announcedEphemerals) {
+                announcedEphemerals = state.ephemeralCount();
+                settings.announce(EPHEMERALS_KEY, Long.toString(announcedEphemerals));
+            }
             Position checkpoint = Positions.ofMark(announcedMark);
             settings.announce(KEY, ownBytes() + " " + checkpoint.viewId() + " " + Math.max(0, checkpoint.index()));
         }
@@ -65,8 +77,15 @@ public final class StateSizes {
         }
         Position checkpoint = new Position(Long.parseLong(fields.group(2)), Long.parseLong(fields.group(3)), 0);
         return checkpoint.compareTo(applied.get()) > 0
-                ? Optional.of(new NewerState(checkpoint, Long.parseLong(fields.group(1)) - ownBytes()))
+                ? Optional.of(
+                        new NewerState(checkpoint, Long.parseLong(fields.group(1)) - ownBytes(), furtherClaims(other)))
                 : Optional.empty();
+    }
+
+    private long furtherClaims(@Nullable ServerSettings other) {
+        String count = other == null ? "" : other.details().getOrDefault(EPHEMERALS_KEY, "");
+        long further = COUNT.matcher(count).matches() ? Long.parseLong(count) - state.ephemeralCount() : 0;
+        return Math.max(0, further) * EPHEMERAL_CLAIM_BYTES;
     }
 
     /** The growth up to the newest checkpoint among these servers. Catching up stores it, by log or by copy. */
@@ -74,7 +93,7 @@ public final class StateSizes {
         return serverIds.stream()
                 .flatMap(serverId -> of(serverId).stream())
                 .max(Comparator.comparing(NewerState::checkpoint))
-                .map(NewerState::growthBytes)
+                .map(newer -> newer.growthBytes() - newer.claimedBytes())
                 .orElse(0L);
     }
 }
