@@ -1,9 +1,12 @@
 package org.lockstep.server;
 
 import com.codahale.metrics.MetricRegistry;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.directory.FileCheck;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.FileRestorer;
@@ -24,6 +27,8 @@ final class FileWatch implements AutoCloseable {
     private final RecentDeletions deletions;
     private final Runnable reopen;
     private final Thread thread = new Thread(this::watch, "lockstep-files");
+    private final @Nullable Path myIdFile;
+    private volatile boolean lacksMyId;
     private boolean closed;
 
     /** Counts deleted files, until an hour has passed without any. It outlives the reopenings of a node. */
@@ -48,18 +53,21 @@ final class FileWatch implements AutoCloseable {
     /**
      * Starts the thread. Close this before the store.
      *
+     * @param myIdFile null if the next start does not need it
      * @param reopen closes the node in an orderly way and opens it again; must return at once
      */
-    FileWatch(DataFiles data, StateStore store, RecentDeletions deletions, Runnable reopen, MetricRegistry metrics) {
+    FileWatch(DataFiles data, StateStore store, @Nullable Path myIdFile, RecentDeletions deletions, Runnable reopen, MetricRegistry metrics) {
         this.check = new FileCheck(data, store::restoreDeletedTables, store::diskSpace);
         this.restorer = data.heldFiles().restorer();
         this.deletions = deletions;
         this.reopen = reopen;
+        this.myIdFile = myIdFile;
         check.begin();
+        checkMyId();
         deletions.add(restorer.takeDeletedCount());
         Meters.gauge(metrics, "storage.files.deleted", deletions::count);
         Meters.gauge(
-                metrics, MissingFiles.GAUGE, () -> (long) restorer.missing().size());
+                metrics, MissingFiles.GAUGE, () -> (long) restorer.missing().size() + (lacksMyId ? 1 : 0));
         thread.setDaemon(true);
         thread.start();
     }
@@ -74,6 +82,7 @@ final class FileWatch implements AutoCloseable {
         if (closed) {
             return false;
         }
+        checkMyId();
         try {
             if (check.run()) {
                 LOG.warn("This server is disconnecting its clients and reopening its data, to restore deleted files");
@@ -84,6 +93,15 @@ final class FileWatch implements AutoCloseable {
         }
         deletions.add(restorer.takeDeletedCount());
         return true;
+    }
+
+    /** That file is the operator's, so it is not restored. */
+    private void checkMyId() {
+        boolean isMissing = myIdFile != null && Files.notExists(myIdFile);
+        if (isMissing && !lacksMyId) {
+            LOG.error("{} has been deleted. Write this server's id into it again, or the next start fails", myIdFile);
+        }
+        lacksMyId = isMissing;
     }
 
     /** Waits for a running check. An interrupt would close the files that it reads. */

@@ -2,6 +2,7 @@ package org.lockstep.server;
 
 import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.UUID;
@@ -39,6 +40,7 @@ final class ServerPlatform implements Platform {
     private final MainThread main;
     private final SecureRandom random = new SecureRandom();
     private final FileWatch.RecentDeletions deletions;
+    private final @Nullable Path myIdFile;
     private Runnable reopen = () -> {};
     private volatile @Nullable LmdbStorage storage;
     private volatile @Nullable PeerPort peerPort;
@@ -53,6 +55,7 @@ final class ServerPlatform implements Platform {
         this.closer = closer;
         this.isFirstOpening = isFirstOpening;
         this.deletions = isFirstOpening ? new FileWatch.RecentDeletions() : host.platform().deletions;
+        this.myIdFile = isFirstOpening ? findMyId(config) : host.platform().myIdFile;
         if (!config.dataDirAutocreate() && !Files.isDirectory(config.dataDir())) {
             throw new StartException(
                     ExitCode.UNABLE_TO_ACCESS_DATADIR,
@@ -199,7 +202,13 @@ final class ServerPlatform implements Platform {
         if (isFirstOpening) {
             new LeftoverZooKeeperFiles(config).rememberAndWarn();
         }
-        closer.add(new FileWatch(storage().directory(), state.store(), deletions, reopen, metrics()));
+        closer.add(new FileWatch(storage().directory(), state.store(), myIdFile, deletions, reopen, metrics()));
+    }
+
+    /** Null for a server that is listed alone, or has been given its id in another way. */
+    private static @Nullable Path findMyId(ServerConfig config) {
+        Path file = config.dataDir().resolve("myid");
+        return config.ensemble().servers().size() > 1 && Files.exists(file) ? file : null;
     }
 
     @Override

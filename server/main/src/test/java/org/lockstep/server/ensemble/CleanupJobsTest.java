@@ -147,6 +147,16 @@ class CleanupJobsTest {
     }
 
     @Test
+    void aDeletedMyIdIsReportedUntilItIsWrittenAgain() throws Exception {
+        ensemble = threeServers();
+        ensemble.form();
+        shell("rm server2/myid");
+        ensemble.await("srvr shows it", () -> ensemble.word(2, "srvr").contains("Missing files: 1"));
+        shell("echo 2 >server2/myid");
+        ensemble.await("it is no longer missing", () -> gauge(2, "storage.files.missing") == 0);
+    }
+
+    @Test
     void aStandaloneServerRestoresItsWholeDirectory() throws Exception {
         ensemble = new EmbeddedEnsemble(temp, "durable", 1).with("checkpointMillis", "3600000");
         ensemble.start(1);
