@@ -38,11 +38,9 @@ class RestartStagingTest {
 
     @Test
     void aSlowJoinerHasNotRelapsed() {
-        check(
-                "value().origin() == ViewRecord.Origin.SURVIVORS && (waitedInFull",
-                "(waitedInFull",
-                "stays out",
-                RestartStagingTest::dropJoinerTwice);
+        dropJoinerTwice();
+        SourceEdit bug = PlantedBug.edit("context/Penalties", "!isWarmingUp(process)", "true");
+        new PlantedCore(List.of(bug)).assertFinds("stays out", RestartStagingTest::dropJoinerTwice);
     }
 
     private static void check(String original, String faulty, String violation, PlantedCore.Task script) {

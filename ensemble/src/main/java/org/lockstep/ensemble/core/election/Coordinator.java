@@ -328,9 +328,8 @@ final class Coordinator {
                     kept.add(member);
                 }
             } else if (member.serverId() != context.self.serverId()) {
-                // A short stall is usual in a new process, and a restart also invites servers that have not caught up.
-                boolean isAtFault = value().origin() == ViewRecord.Origin.SURVIVORS && (waitedInFull || !context.peers.isReachable(member));
-                context.penalties.joinFailed(member, isAtFault);
+                // A short stall is no fault: the second try gets more time.
+                context.penalties.joinFailed(member, waitedInFull || !context.peers.isReachable(member));
                 noteDropped(member, waitedInFull && context.peers.isReachable(member));
             }
         }
