@@ -18,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DirectoryLock;
 import org.lockstep.files.DiskSpace;
+import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.files.FileRestorer;
 import org.lockstep.files.HeldFiles;
 import org.slf4j.Logger;
@@ -38,7 +39,7 @@ public final class FileCheck {
 
     /** Small files that keep their content while the server runs. */
     private static final Pattern UNCHANGING = Pattern.compile("FORMAT|SERVER-ID|JOINS-ENSEMBLE|JOINED-AN-ENSEMBLE|"
-            + DirectoryMaker.SEPARATE_LOG_MARK + "|" + ZOOKEEPER_FILES + "|lockstep-[1-9][0-9]*");
+            + DirectoryMaker.SEPARATE_LOG_MARK + "|" + ZOOKEEPER_FILES);
 
     /** A start creates these again. */
     private static final Set<String> DISPOSABLE = Set.of("applying", "log.mdb-lock", "lockstep.reserve");
@@ -133,7 +134,7 @@ public final class FileCheck {
     }
 
     private void visit(File file) {
-        if (UNCHANGING.matcher(file.getName()).matches()) {
+        if (UNCHANGING.matcher(file.getName()).matches() || FeatureLevelMark.is(file.toPath())) {
             heldFiles.remember(file.toPath());
         } else if (DISPOSABLE.contains(file.getName())) {
             disposableFiles.add(file.toPath());

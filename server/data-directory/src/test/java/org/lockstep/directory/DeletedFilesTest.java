@@ -314,6 +314,20 @@ class DeletedFilesTest {
     }
 
     @Test
+    void onlyTheMarksOfThisReleaseAreRestored() throws IOException {
+        try (DataDirectory directory = open()) {
+            directory.markFeatureLevel(SharedSettings.LEVEL_REPLICATED);
+            Path foreign = Files.createFile(data.resolve("lockstep-99"));
+            FileCheck check = begin(directory);
+            Files.delete(foreign);
+            Files.delete(data.resolve("lockstep-4"));
+            check.run();
+            assertFalse(Files.exists(foreign));
+            assertTrue(Files.exists(data.resolve("lockstep-4")));
+        }
+    }
+
+    @Test
     void aCheckpointThatLacksDataDirNamesTheCause() throws IOException {
         data = temp.resolve("new");
         try (DataDirectory directory = DataDirectory.open(data, SMALL);

@@ -30,7 +30,7 @@ public final class FeatureLevelMark {
     }
 
     /** Whether {@code entry} of a data directory is such a mark. */
-    static boolean is(Path entry) {
+    public static boolean is(Path entry) {
         for (int level = SharedSettings.LEVEL_REPLICATED; level <= NEWEST_LEVEL; level++) {
             if (entry.equals(markOf(entry.resolveSibling(""), level))) {
                 return Files.isRegularFile(entry);
