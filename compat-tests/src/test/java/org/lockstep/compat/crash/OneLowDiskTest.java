@@ -249,7 +249,8 @@ class OneLowDiskTest {
     private void start(int observers, Consumer<ServerOptions> healthyOptions) throws Exception {
         disk = cleanup.closeLater(new SmallDisk(scratch.resolve("small"), DISK_MEGABYTES));
         ensemble = new EnsembleProcesses(Kind.LOCKSTEP, 3, observers, Place.LOOPBACK, scratch, options -> {
-            options.patient().withoutDemotions()
+            options.patient()
+                    .withoutDemotions()
                     .set("checkpointMillis", "500")
                     .set("diskReserveBytes", "64m")
                     .set("reconfigEnabled", "true")

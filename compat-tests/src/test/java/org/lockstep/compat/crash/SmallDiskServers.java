@@ -77,7 +77,8 @@ final class SmallDiskServers implements AutoCloseable {
                     count,
                     EnsembleProcesses.Place.LOOPBACK,
                     home,
-                    options -> configure(options.patient().withoutDemotions(), options.serverId() - 1, reserveMegabytes));
+                    options ->
+                            configure(options.patient().withoutDemotions(), options.serverId() - 1, reserveMegabytes));
             IntStream.range(0, count).mapToObj(ensemble::server).forEach(servers::add);
             ensemble.start();
         }

@@ -56,7 +56,13 @@ final class FileWatch implements AutoCloseable {
      * @param myIdFile null if the next start does not need it
      * @param reopen closes the node in an orderly way and opens it again; must return at once
      */
-    FileWatch(DataFiles data, StateStore store, @Nullable Path myIdFile, RecentDeletions deletions, Runnable reopen, MetricRegistry metrics) {
+    FileWatch(
+            DataFiles data,
+            StateStore store,
+            @Nullable Path myIdFile,
+            RecentDeletions deletions,
+            Runnable reopen,
+            MetricRegistry metrics) {
         this.check = new FileCheck(data, store::restoreDeletedTables, store::diskSpace);
         this.restorer = data.heldFiles().restorer();
         this.deletions = deletions;
