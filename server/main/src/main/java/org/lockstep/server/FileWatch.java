@@ -1,7 +1,6 @@
 package org.lockstep.server;
 
 import com.codahale.metrics.MetricRegistry;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -103,9 +102,9 @@ final class FileWatch implements AutoCloseable {
 
     /** That file is the operator's, so it is not restored. */
     private void checkMyId() {
-        boolean isMissing = myIdFile != null && Files.notExists(myIdFile);
+        boolean isMissing = myIdFile != null && myIdFile.toFile().length() == 0;
         if (isMissing && !lacksMyId) {
-            LOG.error("{} has been deleted. Write this server's id into it again, or the next start fails", myIdFile);
+            LOG.error("{} is missing or empty. Write this server's id into it, or the next start fails", myIdFile);
         }
         lacksMyId = isMissing;
     }

@@ -205,10 +205,11 @@ final class ServerPlatform implements Platform {
         closer.add(new FileWatch(storage().directory(), state.store(), myIdFile, deletions, reopen, metrics()));
     }
 
-    /** Null for a server that is listed alone, or has been given its id in another way. */
+    /** Null if the next start does not need the file. The image's entrypoint writes it from ZOO_MY_ID. */
     private static @Nullable Path findMyId(ServerConfig config) {
         Path file = config.dataDir().resolve("myid");
-        return config.ensemble().servers().size() > 1 && Files.exists(file) ? file : null;
+        boolean isNeeded = config.ensemble().servers().size() > 1 && System.getenv("ZOO_MY_ID") == null;
+        return isNeeded && Files.exists(file) ? file : null;
     }
 
     @Override

@@ -24,6 +24,6 @@ public final class MissingFiles {
     /** Why a restart must wait, in whole sentences. */
     public static String warning(String serverName) {
         return serverName + " has not restored its deleted files yet, and a restart could lose their content. See its"
-                + " log.";
+                + " log. If myid is missing, write it again.";
     }
 }
