@@ -27,6 +27,8 @@ final class SmallDisk implements AutoCloseable {
     enum FileSystem {
         /** Without -m 0, root could use blocks that are not reported as usable. */
         EXT4("mkfs.ext4 -q -b 4096 -m 0 -N 4096"),
+        /** Has no fallocate. */
+        EXT2("mkfs.ext2 -q -b 4096 -m 0 -N 4096"),
         XFS("mkfs.xfs -q"),
         BTRFS("mkfs.btrfs -q");
 

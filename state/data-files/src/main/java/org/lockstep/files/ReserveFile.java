@@ -42,6 +42,7 @@ public final class ReserveFile {
     private long grownNanos;
     private long freeBytesAfterGrowth;
     private long grownBytes;
+    private boolean isChecked;
 
     /** @param directory dataDir or dataLogDir */
     public ReserveFile(Path directory) {
@@ -136,16 +137,23 @@ public final class ReserveFile {
             // Until its next commit, btrfs reports the space of the last steps as free.
             freeBytes = Math.min(freeBytes, freeBytesAfterGrowth);
         }
-        boolean grows = length + STEP_BYTES <= allowed && freeBytes - keptBytes > STEP_BYTES;
-        if (!shrinks && !grows) {
+        long spareBytes = freeBytes - keptBytes;
+        long growthBytes = Math.min(allowed - length, spareBytes - 1) / STEP_BYTES * STEP_BYTES;
+        isChecked |= length < STEP_BYTES;
+        boolean checks = !isChecked && spareBytes > length;
+        if (!shrinks && !checks && growthBytes <= 0) {
             return false;
         }
         try (RandomAccessFile out = new RandomAccessFile(file, "rw")) {
             if (shrinks) {
                 out.setLength(wanted);
-            } else {
+            } else if (checks) {
+                repairIfSparse(out);
+                isChecked = true;
+            } else if (!Fallocate.reserve(file.toPath(), length, growthBytes)) {
                 out.seek(length);
                 writeRandomStep(out);
+                out.getFD().sync(); // otherwise the kernel writes many steps at once, and the log's fsyncs wait
                 grownBytes = recentGrowthBytes() + STEP_BYTES;
                 grownNanos = System.nanoTime();
                 freeBytesAfterGrowth = freeBytes - STEP_BYTES;
@@ -174,6 +182,14 @@ public final class ReserveFile {
             changed |= each.adjust(diskReserveBytes, keptBytes.applyAsLong(each.directory) + unreportedBytes);
         }
         return changed;
+    }
+
+    /** Allocated space reads as zeros, so {@code cp} makes a sparse copy, which holds no space. */
+    private void repairIfSparse(RandomAccessFile out) throws IOException {
+        out.seek(out.length() - Long.BYTES);
+        if (out.readLong() == 0 && !Fallocate.reserve(file.toPath(), 0, out.length())) {
+            out.setLength(0);
+        }
     }
 
     private long recentGrowthBytes() {
