@@ -87,6 +87,9 @@ final class ColumnArguments {
             if (phase == Phase.WRITER) {
                 lines.add("The small topics time --rounds starts through zkServer.sh, and then have these phases:");
             }
+            if (phase == Phase.EARLY) {
+                lines.add("The quiet topics have the phase quiet and these, on new servers for each of --rounds:");
+            }
             if (phase == Phase.POD_RUN_IN) {
                 lines.add("The topic pods has these phases:");
             }

@@ -34,6 +34,12 @@ public final class CloudVolumes implements Closeable {
     private static final String EVICT =
             "sync -f \"$1\" && find \"$1\" -type f -exec dd if={} iflag=nocache count=0 status=none ';'";
 
+    private static final int SECTOR_BYTES = 512;
+    private static final int WRITTEN_SECTORS_FIELD = 6;
+    private static final int FLUSHES_FIELD = 15;
+
+    public record Writes(double bytes, double flushes) {}
+
     private record Volume(Path mountPoint, FileStore store, long emptyBytes) {}
 
     private final List<Volume> volumes = new ArrayList<>();
@@ -96,6 +102,19 @@ public final class CloudVolumes implements Closeable {
     public double usedMebibytes(int server) throws IOException {
         Volume volume = volumes.get(server);
         return (volume.emptyBytes() - volume.store().getUnallocatedSpace()) / (double) (1 << 20);
+    }
+
+    /** What has reached the block devices so far, as a mean per volume. */
+    public Writes writes() throws IOException {
+        double bytes = 0;
+        double flushes = 0;
+        for (Volume volume : volumes) {
+            Path stat = Path.of(volume.store().name().replace("/dev/", "/sys/block/"), "stat");
+            String[] fields = Files.readString(stat).strip().split("\\s+", -1);
+            bytes += SECTOR_BYTES * Long.parseLong(fields[WRITTEN_SECTORS_FIELD]);
+            flushes += Long.parseLong(fields[FLUSHES_FIELD]);
+        }
+        return new Writes(bytes / volumes.size(), flushes / volumes.size());
     }
 
     /** Empties a volume's page cache, as a reboot does. No process may be using it. */

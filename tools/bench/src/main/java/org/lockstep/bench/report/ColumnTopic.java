@@ -20,6 +20,7 @@ import org.lockstep.bench.servers.Column;
 import org.lockstep.bench.servers.ColumnOptions;
 import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.servers.Phase;
+import org.lockstep.bench.small.QuietDay;
 import org.lockstep.bench.small.SaturatedPods;
 import org.lockstep.bench.small.SmallInstallation;
 import org.lockstep.bench.support.Choice;
@@ -38,6 +39,8 @@ public enum ColumnTopic implements Choice {
     JOURNAL_COST("saturated writes with the event journal off and on, in turn", JournalCost::measure),
     SMALL("three small servers: start time, a light load and idle cost", SmallInstallation::measure),
     SMALL_LIMITED("that start and load with a quarter core each; needs root", SmallInstallation::measureLimited),
+    QUIET_DAY("five minutes of a light load on three small servers, and a planned restart", QuietDay::measure),
+    QUIET_DISK("what 2 writes a second cost their disks; needs root", QuietDay::measureDisks),
     PODS("saturated --servers under CPU and memory limits; needs root", SaturatedPods::measure),
     FLEETS("fleets of clients that freeze, expire or lose their server; needs root", Fleets::measure);
 
@@ -60,14 +63,14 @@ public enum ColumnTopic implements Choice {
     }
 
     boolean needsRoot() {
-        return EnumSet.of(CLOUD, CLOUD_THREE, CLOUD_LARGE, SMALL_LIMITED, PODS, FLEETS)
+        return EnumSet.of(CLOUD, CLOUD_THREE, CLOUD_LARGE, SMALL_LIMITED, QUIET_DISK, PODS, FLEETS)
                 .contains(this);
     }
 
     /** How many servers each side has. */
     int servers(ComparisonOptions options) {
         return switch (this) {
-            case CLOUD_THREE, KEEP_CLIENTS, MISSED_EVENTS, SMALL, SMALL_LIMITED, FLEETS -> ENSEMBLE_SIZE;
+            case CLOUD_THREE, KEEP_CLIENTS, MISSED_EVENTS, SMALL, SMALL_LIMITED, QUIET_DAY, QUIET_DISK, FLEETS -> ENSEMBLE_SIZE;
             case JOURNAL_COST, PODS -> options.servers();
             default -> 1;
         };
@@ -88,6 +91,8 @@ public enum ColumnTopic implements Choice {
             case LOCAL_CHURN -> List.of(Phase.RUN_IN, Phase.SATURATED);
             case SMALL -> List.copyOf(EnumSet.range(Phase.WRITER, Phase.STANDALONE));
             case SMALL_LIMITED -> List.of(Phase.LIMITED_200);
+            case QUIET_DAY -> List.of(Phase.EARLY, Phase.LATER, Phase.QUIET, Phase.RESTART);
+            case QUIET_DISK -> List.of(Phase.QUIET, Phase.TRICKLE);
             case PODS -> List.of(Phase.POD_RUN_IN, Phase.POD_SOAK, Phase.POD_SATURATED);
             case FLEETS -> List.of(Phase.CALM, Phase.FROZEN);
             default -> List.of();
@@ -117,7 +122,7 @@ public enum ColumnTopic implements Choice {
             case JOURNAL_COST -> "Servers per side: " + options.servers() + ". " + rounds;
             case QUEUE -> znodes + String.format(Locale.ROOT, "Backlog: %,d. ", plan.queueBacklog()) + rounds;
             case CLOUD_LARGE, SMALL_LIMITED -> phases;
-            case SMALL -> "Starts: " + options.rounds() + ". " + phases;
+            case SMALL, QUIET_DAY, QUIET_DISK -> "Starts: " + options.rounds() + ". " + phases;
             case PODS -> "Servers per side: " + options.servers() + ". " + phases;
             case FLEETS -> "Expiries: " + options.rounds() + ". " + phases;
             case KEEP_CLIENTS -> RestartComparison.conditions(options);
@@ -125,7 +130,7 @@ public enum ColumnTopic implements Choice {
         };
         int heap = switch (this) {
             case CLOUD_LARGE -> LargeTree.HEAP_MEGABYTES;
-            case SMALL, SMALL_LIMITED -> SmallInstallation.HEAP_MEGABYTES;
+            case SMALL, SMALL_LIMITED, QUIET_DAY, QUIET_DISK -> SmallInstallation.HEAP_MEGABYTES;
             case PODS -> SaturatedPods.HEAP_MEGABYTES;
             case FLEETS -> Fleets.HEAP_MEGABYTES;
             default -> options.heapMegabytes();

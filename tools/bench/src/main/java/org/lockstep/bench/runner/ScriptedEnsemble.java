@@ -15,6 +15,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.BenchClient;
+import org.lockstep.bench.machine.ProcessFigures;
 import org.lockstep.bench.servers.Jvm;
 import org.lockstep.bench.servers.StartScript;
 import org.lockstep.bench.support.Background;
@@ -85,6 +86,14 @@ public final class ScriptedEnsemble implements Closeable {
         addresses.add(new InetSocketAddress(ServerProcess.HOST, port));
     }
 
+    /** Before the start: puts a server's data into {@code target}, which must not exist yet. */
+    public void moveData(int index, Path target) throws IOException {
+        Path data = dataDirectories().get(index);
+        Files.move(data.resolve("myid"), Files.createDirectory(target).resolve("myid"));
+        Files.delete(data);
+        Files.createSymbolicLink(data, target);
+    }
+
     /** Starts all servers at once. Returns the seconds until each has opened a session and answered a read. */
     public double start() throws IOException {
         long startNanos = System.nanoTime();
@@ -137,12 +146,38 @@ public final class ScriptedEnsemble implements Closeable {
         }
     }
 
+    /** Stops the server with this index, and waits for its exit. */
+    public void stopServer(int index) throws IOException {
+        await(launch(index, List.of(), "stop"), index, "stop");
+    }
+
+    /** Starts it again, and waits until it answers a read. */
+    public void startServer(int index) throws IOException {
+        await(launch(index, commandPrefix.apply(index), "start"), index, "start");
+        awaitRead(addresses.get(index), System.nanoTime());
+    }
+
+    /** The mean of the servers' anonymous memory. */
+    public double privateMebibytes() throws IOException {
+        double mebibytes = 0;
+        for (long pid : pids()) {
+            mebibytes += ProcessFigures.privateMebibytes(pid);
+        }
+        return mebibytes / homes.size();
+    }
+
     /** Runs the script for all servers at the same time. */
     private void launch(IntFunction<List<String>> prefix, String... arguments) throws IOException {
         List<Process> launched = new ArrayList<>();
         for (int index = 0; index < homes.size(); index++) {
+            launched.add(launch(index, prefix.apply(index), arguments));
+        }
+        scripts = launched;
+    }
+
+    private Process launch(int index, List<String> prefix, String... arguments) throws IOException {
             Path home = homes.get(index);
-            List<String> command = new ArrayList<>(prefix.apply(index));
+            List<String> command = new ArrayList<>(prefix);
             command.addAll(List.of("bash", script.file().toString()));
             command.addAll(List.of(arguments));
             command.add(home.resolve("zoo.cfg").toString());
@@ -156,23 +191,30 @@ public final class ScriptedEnsemble implements Closeable {
             environment.put("ZOO_LOG_DIR", home.resolve("logs").toString());
             environment.put("ZK_SERVER_HEAP", Integer.toString(jvm.heapMegabytes()));
             environment.put("SERVER_JVMFLAGS", String.join(" ", jvm.flags()));
-            launched.add(builder.start());
-        }
-        scripts = launched;
+        return builder.start();
     }
 
     private void awaitScripts(String command) throws IOException {
         List<Process> running = scripts;
-        running.forEach(process -> process.onExit()
+        running.forEach(ScriptedEnsemble::awaitExit);
+        for (int i = 0; i < running.size(); i++) {
+            await(running.get(i), i, command);
+        }
+    }
+
+    private void await(Process running, int index, String command) throws IOException {
+        if (awaitExit(running) != 0) {
+            throw new IOException("zkServer.sh " + command + " failed:\n"
+                    + Files.readString(homes.get(index).resolve("script.log")));
+        }
+    }
+
+    private static int awaitExit(Process process) {
+        process.onExit()
                 .completeOnTimeout(process, ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)
                 .join()
-                .destroy());
-        for (int i = 0; i < running.size(); i++) {
-            if (running.get(i).onExit().join().exitValue() != 0) {
-                throw new IOException("zkServer.sh " + command + " failed:\n"
-                        + Files.readString(homes.get(i).resolve("script.log")));
-            }
-        }
+                .destroy();
+        return process.onExit().join().exitValue();
     }
 
     private synchronized void stop() throws IOException {

@@ -14,7 +14,6 @@ import org.lockstep.bench.load.Workload;
 import org.lockstep.bench.machine.Cgroups;
 import org.lockstep.bench.machine.CpuUsage;
 import org.lockstep.bench.machine.PeerSegments;
-import org.lockstep.bench.machine.ProcessFigures;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.ScriptedEnsemble;
 import org.lockstep.bench.scenarios.SingleWriter;
@@ -30,7 +29,7 @@ public final class SmallInstallation {
     public static final String START = "start until all three serve";
     public static final String IDLE = "idle";
 
-    private static final int SERVERS = 3;
+    static final int SERVERS = 3;
     private static final int ZNODES = 5000;
     private static final int SESSIONS = 1000;
     private static final int RATE = 200;
@@ -111,7 +110,7 @@ public final class SmallInstallation {
         if (seconds == 0) {
             return;
         }
-        BenchOptions load = load(ensemble).withTimes(seconds, 0);
+        BenchOptions load = load(contender, ensemble).withTimes(seconds, 0);
         MixMeter meter = new MixMeter(load);
         PeerSegments segments = countSegments(ensemble);
         CpuUsage usage = new CpuUsage(ensemble.pids());
@@ -170,11 +169,7 @@ public final class SmallInstallation {
         CpuUsage usage = watch(ensemble, phase);
         contender.add(label + ": CPU", MILLICORES, usage.millicores());
         contender.add(label + ": wake-ups", "per second", usage.wakeUpsPerSecond());
-        double mebibytes = 0;
-        for (long pid : ensemble.pids()) {
-            mebibytes += ProcessFigures.privateMebibytes(pid);
-        }
-        contender.add(label + ": private memory", "MiB", mebibytes / SERVERS);
+        contender.add(label + ": private memory", "MiB", ensemble.privateMebibytes());
     }
 
     /** Lets the servers settle, and returns at the end of the phase. */
@@ -192,10 +187,11 @@ public final class SmallInstallation {
     }
 
     private void createZnodes(ScriptedEnsemble ensemble) throws IOException {
-        Workload.prepare(load(ensemble), "");
+        Workload.prepare(load(contender, ensemble), "");
     }
 
-    private BenchOptions load(ScriptedEnsemble ensemble) {
+    /** 200 requests a second, half of them writes. */
+    static BenchOptions load(Contender contender, ScriptedEnsemble ensemble) {
         return BenchOptions.of(ensemble.addresses(), Op.MIX)
                 .withKeys(contender.options().scenarios().scaled(ZNODES), BenchOptions.VALUE_BYTES)
                 .withShape(SERVERS, DEPTH)
