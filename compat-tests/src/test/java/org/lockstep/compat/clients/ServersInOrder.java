@@ -6,11 +6,11 @@ import java.util.List;
 import org.apache.zookeeper.client.HostProvider;
 
 /** Has a client try servers in this order, round and round, where the library's own list is shuffled. */
-final class ServersInOrder implements HostProvider {
+public final class ServersInOrder implements HostProvider {
     private final List<InetSocketAddress> servers;
     private int next;
 
-    ServersInOrder(List<InetSocketAddress> servers) {
+    public ServersInOrder(List<InetSocketAddress> servers) {
         this.servers = List.copyOf(servers);
     }
 
