@@ -46,6 +46,9 @@ public record SharedSettings(
     /** The first level at which a subtree of any size can get a quota. */
     public static final int LEVEL_LARGE_QUOTAS = 7;
 
+    /** Members keep enough log for each other to postpone their checkpoints. */
+    public static final int LEVEL_POSTPONED_CHECKPOINTS = 7;
+
     /** The highest level that this build supports. */
     public static final int LEVEL_MAX = 7;
 

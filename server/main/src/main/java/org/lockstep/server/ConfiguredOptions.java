@@ -32,7 +32,8 @@ final class ConfiguredOptions {
     }
 
     static ReplicaOptions replica(ServerConfig config, int slotBytesMax) {
-        return new ReplicaOptions(config.fsyncPolicy(), config.maxUnsyncedBytes(), config.checkpointMillis(),
+        long checkpointMillis = config.hasFixedCheckpointInterval() ? config.checkpointMillis() : ReplicaOptions.CHECKPOINTS_AS_NEEDED;
+        return new ReplicaOptions(config.fsyncPolicy(), config.maxUnsyncedBytes(), checkpointMillis,
                 config.checkpointBytes(), config.logKeptBytes(), config.globalOutstandingLimit(),
                 Long.getLong("lockstep.zxidsPerView", ReplicaOptions.ZXIDS_PER_VIEW), slotBytesMax,
                 config.fsyncWarningMillis(), config.localReads(),

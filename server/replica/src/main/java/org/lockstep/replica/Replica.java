@@ -94,7 +94,7 @@ public final class Replica {
             FatalHandler end) {
         this.loop = loop;
         this.state = state;
-        checkpointMillis = options.checkpointMillis();
+        checkpointMillis = options.checkpointTimerMillis();
         clock = new EnsembleClock(loop::nanoTime, loop::timeMillis);
         fatal = new FailStop(loop, end, this::abandon);
         ReplicaMetrics metrics = new ReplicaMetrics(registry);
@@ -254,7 +254,7 @@ public final class Replica {
     // ---- timers
 
     private void startTimers() {
-        loop.repeat(fatal.guard("checkpoint timer", checkpoints::request), checkpointMillis);
+        loop.repeat(fatal.guard("checkpoint timer", checkpoints::tick), checkpointMillis);
         loop.repeat(fatal.guard("digest timer", this::compareDigests), DigestCheck.INTERVAL_MILLIS);
         loop.repeat(fatal.guard("catch-up timer", () -> catchUp.tick(view.role().servesClients())), CatchUpReports.INTERVAL_MILLIS);
     }

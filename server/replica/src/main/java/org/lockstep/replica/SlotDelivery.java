@@ -89,6 +89,7 @@ final class SlotDelivery {
             delivered(slot, effect.own());
         } else {
             applier.outputLeaves();
+            checkpoints.sliceEnded();
         }
         return finished;
     }

@@ -195,7 +195,9 @@ record SimConfig(long seed, int voters, int observers, FsyncPolicy policy, List<
 
     ReplicaOptions replicaOptions() {
         long checkpointBytes = seed >= Timeouts.FIRST_DRAWN_SEED ? 4 << 20 : 6000;
-        return new ReplicaOptions(policy, 2000, 700, checkpointBytes, logKeptBytes, 1000, zxidsPerView, 1 << 20, 1_000_000, false,
+        // A run is too short for many postponed checkpoints, so half of the seeds have a fixed interval.
+        long checkpointMillis = new SplittableRandom(seed).nextBoolean() ? 700 : ReplicaOptions.CHECKPOINTS_AS_NEEDED;
+        return new ReplicaOptions(policy, 2000, checkpointMillis, checkpointBytes, logKeptBytes, 1000, zxidsPerView, 1 << 20, 1_000_000, false,
                 hasBacklogs() ? 1 << 14 : 1 << 28);
     }
 

@@ -493,6 +493,11 @@ public final class ServerConfig {
         return (Long) values.get(Setting.DISK_RESERVE_BYTES);
     }
 
+    /** Otherwise a lightly loaded server postpones its checkpoints. After a crash, read-only mode serves the last one. */
+    public boolean hasFixedCheckpointInterval() {
+        return given.contains(Setting.CHECKPOINT_MILLIS) || readOnlyModeEnabled();
+    }
+
     /** Only the default reserve is lowered on a small volume. */
     public boolean hasDefaultDiskReserve() {
         return !given.contains(Setting.DISK_RESERVE_BYTES);

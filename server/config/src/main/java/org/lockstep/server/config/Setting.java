@@ -203,7 +203,8 @@ public enum Setting {
         "Log fsyncs that take longer (ms), even while they are still running"),
 
     CHECKPOINT_MILLIS(MEMORY, "checkpointMillis", number(1, 3_600_000), "1000", RESTART,
-        "Time (ms) before changes are checkpointed"),
+        "Time (ms) before changes are checkpointed. Unless this or `readonlymode.enabled` is set, a lightly loaded server"
+            + " waits for up to a minute"),
     CHECKPOINT_BYTES(MEMORY, "checkpointBytes", bytes(1 << 16, BYTES_MAX), "16m", RESTART,
         "Volume of changes that triggers an earlier checkpoint. Under `durable`, large values count as a sixteenth of their size"),
     SCRUB_INTERVAL_MILLIS(MEMORY, "scrubIntervalMillis", number(0, Integer.MAX_VALUE), "3600000", RESTART,

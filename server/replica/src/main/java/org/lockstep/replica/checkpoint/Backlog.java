@@ -81,6 +81,10 @@ public final class Backlog {
         anyDiskIsLow = value;
     }
 
+    boolean isAnyDiskLow() {
+        return anyDiskIsLow.getAsBoolean();
+    }
+
     /** How much of the heap the requests that are not applied yet may take. */
     public long outstandingBytesMax() {
         return outstandingBytesMax;

@@ -3,6 +3,7 @@ package org.lockstep.replica.checkpoint;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.apply.Applier;
 import org.lockstep.replica.disk.CheckpointStore;
@@ -35,6 +36,8 @@ public final class Checkpoints {
     private final Runnable roomMade;
     private final Checkpointer checkpointer;
     private final Backlog backlog;
+    private final CheckpointSchedule schedule;
+    private final boolean hasFixedInterval;
     /** The view that this incarnation has begun as a member. */
     private @Nullable ViewRecord view;
 
@@ -63,8 +66,9 @@ public final class Checkpoints {
         this.retention = retention;
         this.trimmer = trimmer;
         this.roomMade = roomMade;
-        checkpointer =
-                new Checkpointer(loop, state, store, written -> trimmer.trimBehind(written, view), this::resume, fatal);
+        hasFixedInterval = options.checkpointMillis() != ReplicaOptions.CHECKPOINTS_AS_NEEDED;
+        schedule = new CheckpointSchedule(loop::nanoTime, state, retention);
+        checkpointer = new Checkpointer(loop, state, store, this::trimLog, this::resume, fatal);
         backlog = new Backlog(state, store, checkpointer, flushes, options);
     }
 
@@ -124,6 +128,37 @@ public final class Checkpoints {
         }
     }
 
+    /** A time slice has ended in the middle of a slot. */
+    public void sliceEnded() {
+        schedule.sliceEnded();
+    }
+
+    /** To be called every {@link ReplicaOptions#checkpointTimerMillis}. */
+    public void tick() {
+        if (hasFixedInterval || !isOrdinaryMember() || !schedule.mayPostpone()) {
+            request();
+        } else if (!current.isStopping()) {
+            checkpointer.skip();
+            log.checkpointSkipped();
+        }
+    }
+
+    /**
+     * A restart judges a disk by the view of its checkpoint, and a standby's by the checkpoint itself. Older releases
+     * keep too little log for a member whose checkpoint is late. And only a checkpoint frees space on a low disk.
+     */
+    private boolean isOrdinaryMember() {
+        return view != null
+                && view.featureLevel() >= SharedSettings.LEVEL_POSTPONED_CHECKPOINTS
+                && durableState().viewId() == view.viewId()
+                && !backlog.isAnyDiskLow()
+                && !trimmer.isRoomScarce();
+    }
+
+    private void trimLog(Position checkpointed) {
+        trimmer.trimBehind(checkpointed, view, schedule.neededByMembers());
+    }
+
     /** Begins a checkpoint as soon as no slot is half applied, unless one is under way. */
     public void request() {
         if (applier.isInSlot()) {
@@ -135,6 +170,7 @@ public final class Checkpoints {
 
     /** Begins a checkpoint if one may begin at this moment. */
     public void tryBegin() {
+        schedule.requested();
         if (log.hasUnstoredLosses()
                 || applier.isInSlot()
                 || view == null && current.followed().isAhead()) {
@@ -144,6 +180,9 @@ public final class Checkpoints {
         Position applied = applier.applied();
         Position flushed = flushes.flushedUpTo();
         boolean atOnce = view == null || applied.compareTo(flushed) <= 0;
+        if (checkpointer.isIdle()) {
+            schedule.begun(applied);
+        }
         checkpointer.begin(applied, atOnce ? applied : flushed);
         if (checkpointer.isIdle()) {
             log.checkpointSkipped();

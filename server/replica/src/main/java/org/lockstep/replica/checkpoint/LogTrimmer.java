@@ -39,6 +39,10 @@ public final class LogTrimmer {
         roomIsScarce = value;
     }
 
+    boolean isRoomScarce() {
+        return roomIsScarce.getAsBoolean();
+    }
+
     boolean hasRoomForLongerLog() {
         return log.hasRoomForLargeWrites() && !roomIsScarce.getAsBoolean();
     }
@@ -59,15 +63,20 @@ public final class LogTrimmer {
      * Nobody asks for an observer's.
      *
      * @param view the one that this server is a member of
+     * @param neededByMembers as {@link CheckpointSchedule#neededByMembers}
      */
-    void trimBehind(Position checkpointed, @Nullable ViewRecord view) {
+    void trimBehind(Position checkpointed, @Nullable ViewRecord view, Position neededByMembers) {
         retention.limitTo(store.extraLogBytesMax());
         if (view != null) {
             EnsembleMember core = current.core();
             int members = view.members().size();
             retention.checkpointed(checkpointed);
             boolean awaitsNobody = members == view.voters().size() || roomIsScarce.getAsBoolean();
-            Position needless = retention.floor(awaitsNobody, members == 1, core.neededByFollowers(), holds);
+            Position needed = core.neededByFollowers();
+            if (members > 1 && !isRoomScarce() && (needed == null || neededByMembers.compareTo(needed) < 0)) {
+                needed = neededByMembers;
+            }
+            Position needless = retention.floor(awaitsNobody, members == 1, needed, holds);
             Position flushedByAll = core.flushedByMembers();
             log.deleteBelow(needless.compareTo(flushedByAll) < 0 ? needless : flushedByAll);
         } else if (isObserver) {

@@ -83,6 +83,13 @@ public final class Checkpointer {
         onFlushed(flushed);
     }
 
+    /** No checkpoint begins now, but a merge may be due. */
+    public void skip() {
+        if (current == null) {
+            compactor.resume();
+        }
+    }
+
     /** A new server has only the system znodes, and writing those would fix the format before the feature level is known. */
     private boolean isPremature(Position applied) {
         return applied.equals(Position.START) && store.awaitsFeatureLevel();

@@ -39,6 +39,15 @@ public final class LogRetention {
         keptBytesMax = Math.min(configuredBytes, bytes);
     }
 
+    public long keptBytesMax() {
+        return keptBytesMax;
+    }
+
+    /** The size in the log of all slots that were applied so far. */
+    public long appliedBytes() {
+        return appliedBytes;
+    }
+
     /** A slot is applied. */
     public void applied(int payloadBytes) {
         appliedBytes += payloadBytes + SLOT_OVERHEAD_BYTES;
