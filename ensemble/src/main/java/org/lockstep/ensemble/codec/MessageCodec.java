@@ -228,7 +228,9 @@ public final class MessageCodec {
         if (message == null) {
             throw new MalformedMessageException("unknown message type " + type);
         }
-        in.end("a message of type " + type);
+        if (in.remaining() > 0) { // the text is built only for an error
+            in.end("a message of type " + type);
+        }
         return message;
     }
 

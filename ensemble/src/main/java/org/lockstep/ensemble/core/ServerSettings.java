@@ -17,6 +17,8 @@ import org.jspecify.annotations.NullMarked;
 public record ServerSettings(SharedSettings wanted, Activation activation, Map<String, String> details) {
     /** A detail that is "true" if only a small heap keeps this server from wanting {@code keeperExtensions}. */
     public static final String LACKS_HEAP_FOR_KEEPER = "lacksHeapForKeeper";
+    /** A detail with recent digests of this server's state. */
+    public static final String DIGESTS = "digests";
 
     /** A level is activated once all voters allow it, and either one requests it or none is waiting. */
     public enum Activation {
@@ -27,6 +29,13 @@ public record ServerSettings(SharedSettings wanted, Activation activation, Map<S
 
     public ServerSettings {
         details = Collections.unmodifiableMap(new TreeMap<>(details));
+    }
+
+    /** Without the {@link #DIGESTS}, which change with every write. */
+    public ServerSettings withoutDigests() {
+        Map<String, String> lasting = new TreeMap<>(details);
+        lasting.remove(DIGESTS);
+        return new ServerSettings(wanted, activation, lasting);
     }
 
     public boolean lacksHeapForKeeper() {

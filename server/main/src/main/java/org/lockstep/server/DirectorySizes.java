@@ -15,8 +15,9 @@ import org.lockstep.files.LogLink;
 record DirectorySizes(long stateBytes, long logBytes, long setAsideCount) {
     /** Waits for the disk: not on the main event loop. */
     static DirectorySizes count(DataDirectory directory) {
-        File state = directory.path().toFile();
-        return new DirectorySizes(bytesIn(state), bytesIn(directory.logPath().toFile()), directory.setAsideCount());
+        long stateBytes = bytesIn(directory.path().toFile());
+        long logBytes = directory.logPath().equals(directory.path()) ? stateBytes : bytesIn(directory.logPath().toFile());
+        return new DirectorySizes(stateBytes, logBytes, directory.setAsideCount());
     }
 
     /** What goes away meanwhile, or may not be read, is not there. */

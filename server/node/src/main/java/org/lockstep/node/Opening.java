@@ -117,7 +117,8 @@ final class Opening {
         List<@Nullable ServerSettings> before = announced;
         announced = new ArrayList<>();
         for (EnsembleServer server : membership.ensemble().servers()) {
-            announced.add(replica.configuration().announced(server.id()));
+            ServerSettings settings = replica.configuration().announced(server.id());
+            announced.add(settings == null ? null : settings.withoutDigests());
         }
         return !announced.equals(before)
                 || !replica.status().role().servesClients()

@@ -28,7 +28,6 @@ record DigestHost(
         Checkpoints checkpoints,
         FatalHandler fatal)
         implements DigestCheck.Host {
-    private static final String REPORT_KEY = "digests";
 
     @Override
     public int serverId() {
@@ -56,7 +55,7 @@ record DigestHost(
 
     @Override
     public void publish(String report) {
-        settings.announce(REPORT_KEY, report);
+        settings.announce(ServerSettings.DIGESTS, report);
     }
 
     @Override
@@ -67,7 +66,7 @@ record DigestHost(
         Map<Integer, String> reports = new TreeMap<>();
         for (int id : others) {
             ServerSettings announced = settings.announced(id);
-            String report = announced == null ? null : announced.details().get(REPORT_KEY);
+            String report = announced == null ? null : announced.details().get(ServerSettings.DIGESTS);
             if (report != null) {
                 reports.put(id, report);
             }
