@@ -45,6 +45,9 @@ public sealed interface Input {
      */
     record LowDisk(boolean leavesView, boolean stopsFollowing) implements Input {}
 
+    /** While {@code active}, this process joins a running view only if there would be none without it. */
+    record WarmingUp(boolean active) implements Input {}
+
     /** The connection to a server was made or lost. */
     record Connection(int serverId, boolean up) implements Input {}
 

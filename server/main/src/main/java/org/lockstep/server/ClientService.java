@@ -94,6 +94,9 @@ final class ClientService {
         frontend.setAdminWords(word -> FourLetterWords.answer(facts, word));
         replica.setRoomIsScarce(room::isScarce);
         replica.setAnyDiskIsLow(frontend::isDiskLow);
+        if (!backend.observer()) {
+            replica.setJoinRehearsal(host.joinRehearsal());
+        }
         replica.notes().setListener(host::onNote);
         reaping = new Reaper(
                         main.loop(),

@@ -32,10 +32,6 @@ final class KeepClientsStart {
     private static final int ADMIN_DELAY_SECONDS = 2;
     /** A view change suspends a turn for a moment, which is not worth another warm-up. */
     private static final Duration TURN_PATIENCE = Duration.ofSeconds(2);
-    /** The files of the scratch servers. */
-    private static final long WARM_UP_BYTES = 10 << 20;
-    /** Only the old process knows what it claims of the free space. */
-    private static final DiskSpace.Usage USUAL_CLAIMS = new DiskSpace.Usage(32 << 20, 0, 0, 1);
 
     private final ServerConfig config;
     private final StatusFile status;
@@ -70,8 +66,8 @@ final class KeepClientsStart {
             throw e;
         }
         HandoverChecks.checkOffer(config, successor.offer(), expectedPid);
-        if (!Boolean.getBoolean("lockstep.handover.skipWarmUp") && hasSpaceToWarmUp(config)) {
-            WarmUp.run(config.ensemble().standalone());
+        if (WarmUp.isPossible(config)) {
+            WarmUp.rehearseHandover(config.ensemble().standalone());
         }
         Step.CHECKED.reached();
         checkTurn(config, successor.offer().pid());
@@ -86,20 +82,6 @@ final class KeepClientsStart {
                     e);
         }
         return start;
-    }
-
-    /** The old process is still serving, and its disk may also hold the temporary files. */
-    static boolean hasSpaceToWarmUp(ServerConfig config) {
-        long reserveBytes = config.hasDefaultDiskReserve()
-                ? VolumeSizes.of(config.dataDir(), config.dataLogDir()).scaleReserve(config.diskReserveBytes())
-                : config.diskReserveBytes();
-        DiskSpace budget = new DiskSpace(0, 0, reserveBytes, USUAL_CLAIMS, false);
-        Path directory = ScratchFile.defaultDirectory();
-        if (new SpareSpace(config.dataDir(), config.dataLogDir(), () -> budget).forFilesIn(directory) < WARM_UP_BYTES) {
-            LOG.warn("Too little disk space to warm up in {}, so clients will wait longer", directory);
-            return false;
-        }
-        return true;
     }
 
     /** With {@code --when-safe}, the script names the request that was granted before this process started. */

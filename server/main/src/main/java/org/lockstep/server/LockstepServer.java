@@ -16,6 +16,7 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.node.Node;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.replica.view.JoinWarmUp;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ConfigChange;
 import org.lockstep.server.config.ConfigException;
@@ -78,7 +79,18 @@ public final class LockstepServer implements AutoCloseable {
 
     /** Starts a server that uses the listeners of an earlier process, where their addresses are still configured. */
     static LockstepServer start(ServerConfig config, FatalHandler fatal, InheritedListeners listeners) throws StartException {
+        return start(config, fatal, listeners, JoinWarmUp.Rehearsal.NONE);
+    }
+
+    /** Starts the server of a new process, whose code is still cold. */
+    static LockstepServer startCold(ServerConfig config, FatalHandler fatal) throws StartException {
+        return start(config, fatal, new InheritedListeners(), new JoinRehearsal(config));
+    }
+
+    private static LockstepServer start(ServerConfig config, FatalHandler fatal, InheritedListeners listeners,
+            JoinWarmUp.Rehearsal rehearsal) throws StartException {
         LockstepServer server = new LockstepServer(config, fatal, listeners);
+        server.host.setJoinRehearsal(rehearsal);
         try {
             server.open();
             return server;

@@ -78,7 +78,7 @@ public final class Main {
             Surfaces surfaces = new Surfaces();
             CompletableFuture<OptionalInt> shown = surfaces.openLater(config, arguments,
                     takeover == null ? () -> { } : takeover::awaitAdminPorts);
-            LockstepServer server = takeover == null ? LockstepServer.start(config, halt) : takeover.start(halt);
+            LockstepServer server = takeover == null ? LockstepServer.startCold(config, halt) : takeover.start(halt);
             Predecessor predecessor = new Predecessor(config.dataDir(), handingOver(server));
             if (takeover == null) {
                 predecessor.listen();

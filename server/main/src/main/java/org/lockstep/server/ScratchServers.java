@@ -72,14 +72,20 @@ final class ScratchServers implements AutoCloseable {
         for (ServerConfig config : configs) {
             start(config, new InheritedListeners());
         }
+        for (LockstepServer server : started) {
+            awaitServing(server);
+        }
+        return List.copyOf(started);
+    }
+
+    static void awaitServing(LockstepServer server) throws IOException {
         long startNanos = System.nanoTime();
-        while (started.stream().anyMatch(server -> server.heir().service() != Inheritance.Service.FULL)) {
+        while (server.heir().service() != Inheritance.Service.FULL) {
             if (System.nanoTime() - startNanos > SERVING_WAIT_NANOS) {
                 throw new IOException("the scratch servers have formed no view");
             }
             LockSupport.parkNanos(CHECK_NANOS);
         }
-        return List.copyOf(started);
     }
 
     LockstepServer start(ServerConfig config, InheritedListeners listeners) throws StartException {

@@ -18,6 +18,7 @@ import org.lockstep.node.host.MembershipFiles;
 import org.lockstep.node.host.NodeOptions;
 import org.lockstep.node.host.Platform;
 import org.lockstep.replica.loop.FatalHandler;
+import org.lockstep.replica.view.JoinWarmUp;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ConfigChange;
@@ -50,6 +51,7 @@ final class ServerHost implements Host, AutoCloseable {
     private volatile BiConsumer<Integer, byte[]> noteListener = (serverId, note) -> {};
     private volatile Supplier<List<CertificateExpiry>> httpCertificates = List::of;
     private @Nullable HandoverSink handoverSink;
+    private volatile JoinWarmUp.Rehearsal joinRehearsal = JoinWarmUp.Rehearsal.NONE;
     private boolean closed;
 
     /** @param lifecycleLock held while the node starts, reopens or closes, and while the configuration is reloaded */
@@ -68,6 +70,14 @@ final class ServerHost implements Host, AutoCloseable {
 
     MetricRegistry metrics() {
         return metrics;
+    }
+
+    JoinWarmUp.Rehearsal joinRehearsal() {
+        return joinRehearsal;
+    }
+
+    void setJoinRehearsal(JoinWarmUp.Rehearsal rehearsal) {
+        joinRehearsal = rehearsal;
     }
 
     long startNanos() {

@@ -53,7 +53,8 @@ public final class TrainingRun {
                 query(adminPort, "GET " + page + " HTTP/1.0\r\n\r\n");
             }
             ManagementFactory.getPlatformMBeanServer();
-            WarmUp.run(false);
+            WarmUp.rehearseHandover(false);
+            WarmUp.rehearseJoin();
             if (!load.isZero()) {
                 collectProfiles(directory, load);
             }

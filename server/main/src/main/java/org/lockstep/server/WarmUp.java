@@ -15,20 +15,26 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.directory.DirectoryReplacement;
+import org.lockstep.files.DiskSpace;
+import org.lockstep.files.SpareSpace;
+import org.lockstep.files.VolumeSizes;
 import org.lockstep.frontend.handover.KeptConnection;
 import org.lockstep.server.config.ConfigException;
+import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.handover.HandoverSink;
 import org.lockstep.server.handover.Inheritance;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.DetachedListener;
+import org.lockstep.wire.door.InheritedListeners;
+import org.lockstep.zkfiles.io.ScratchFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /**
- * Rehearses a handover on scratch data, so that clients do not wait for classes and native libraries to load, or for
- * the JIT. One of the {@link ScratchServers} answers some requests, and passes its clients to its successor.
+ * Rehearses a handover or a join with {@link ScratchServers}, so that clients do not wait for classes and native
+ * libraries to load, or for the JIT.
  */
 @NullMarked
 final class WarmUp {
@@ -38,25 +44,80 @@ final class WarmUp {
     /** The JVM compiles a method after 200 calls. */
     private static final int CLIENTS = 300;
 
+    /** The files of the scratch servers. */
+    private static final long WARM_UP_BYTES = 10 << 20;
+    /** Only the running server knows what it claims of the free space. */
+    private static final DiskSpace.Usage USUAL_CLAIMS = new DiskSpace.Usage(32 << 20, 0, 0, 1);
+
+    /** True in the threads of a rehearsal. */
+    private static final InheritableThreadLocal<Boolean> IS_SCRATCH = new InheritableThreadLocal<>();
+
+    private interface Script {
+        void run(ScratchServers servers) throws IOException, StartException;
+    }
+
     private WarmUp() {}
 
-    /** A failure only makes the real handover slower. */
-    static void run(boolean standalone) {
+    /** A server is running, and its disk may also hold the temporary files. */
+    static boolean isPossible(ServerConfig config) {
+        if (Boolean.getBoolean("lockstep.handover.skipWarmUp")) {
+            return false;
+        }
+        long reserveBytes = config.hasDefaultDiskReserve()
+                ? VolumeSizes.of(config.dataDir(), config.dataLogDir()).scaleReserve(config.diskReserveBytes())
+                : config.diskReserveBytes();
+        DiskSpace budget = new DiskSpace(0, 0, reserveBytes, USUAL_CLAIMS, false);
+        Path directory = ScratchFile.defaultDirectory();
+        if (new SpareSpace(config.dataDir(), config.dataLogDir(), () -> budget).forFilesIn(directory) < WARM_UP_BYTES) {
+            LOG.warn("Too little disk space to warm up in {}, so clients will wait longer", directory);
+            return false;
+        }
+        return true;
+    }
+
+    /** A scratch server answers some requests, and passes its clients to its successor. */
+    static void rehearseHandover(boolean standalone) {
+        run(standalone ? 1 : ENSEMBLE_SIZE, WarmUp::handOver);
+    }
+
+    /** A scratch server leaves its view and joins again. Returns whether that worked. */
+    static boolean rehearseJoin() {
+        return run(ENSEMBLE_SIZE, WarmUp::leaveAndJoin);
+    }
+
+    /** A failure only makes the real thing slower. */
+    private static boolean run(int serverCount, Script script) {
         try {
             Path directory = Files.createTempDirectory("lockstep-warm-up");
             Runnable unmute = muteLog();
-            try (ScratchServers servers = new ScratchServers(directory, standalone ? 1 : ENSEMBLE_SIZE)) {
-                rehearse(servers);
+            IS_SCRATCH.set(true);
+            try (ScratchServers servers = new ScratchServers(directory, serverCount)) {
+                script.run(servers);
             } finally {
+                IS_SCRATCH.remove();
                 unmute.run();
                 DirectoryReplacement.deleteTree(directory);
             }
+            return true;
         } catch (IOException | ConfigException | RuntimeException e) {
             LOG.warn("Cannot warm up in java.io.tmpdir, so clients will wait longer: {}", e.toString());
+            return false;
         }
     }
 
-    private static void rehearse(ScratchServers servers) throws IOException, StartException {
+    private static void leaveAndJoin(ScratchServers servers) throws IOException, StartException {
+        List<LockstepServer> members = servers.start();
+        try (ScratchClients clients = new ScratchClients()) {
+            clients.connect(members.get(1), 1);
+            exercise(clients, "/before");
+            members.get(0).close();
+            exercise(clients, "/without");
+            ScratchServers.awaitServing(servers.start(servers.firstConfig(), new InheritedListeners()));
+            exercise(clients, "/after");
+        }
+    }
+
+    private static void handOver(ScratchServers servers) throws IOException, StartException {
         Inheritance inheritance = new Inheritance(servers.firstConfig());
         LockstepServer first = servers.start().get(0);
         try (ScratchClients clients = new ScratchClients()) {
@@ -118,7 +179,7 @@ final class WarmUp {
                     String format,
                     Object[] arguments,
                     Throwable cause) {
-                return FilterReply.DENY;
+                return IS_SCRATCH.get() == null ? FilterReply.NEUTRAL : FilterReply.DENY;
             }
         };
         context.addTurboFilter(silence);

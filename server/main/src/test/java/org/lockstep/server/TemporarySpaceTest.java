@@ -32,9 +32,9 @@ class TemporarySpaceTest {
         Properties settings = new Properties();
         settings.setProperty("dataDir", directory.toString());
         settings.setProperty("clientPort", "0");
-        assertTrue(KeepClientsStart.hasSpaceToWarmUp(ServerConfig.of(settings)));
+        assertTrue(WarmUp.isPossible(ServerConfig.of(settings)));
         settings.setProperty("diskReserveBytes", Long.toString(FreeBytes.at(directory)));
-        assertFalse(KeepClientsStart.hasSpaceToWarmUp(ServerConfig.of(settings)));
+        assertFalse(WarmUp.isPossible(ServerConfig.of(settings)));
     }
 
     @Test

@@ -43,6 +43,7 @@ import org.lockstep.replica.stats.ReplicaMetrics;
 import org.lockstep.replica.view.CurrentView;
 import org.lockstep.replica.view.Departure;
 import org.lockstep.replica.view.FreshReads;
+import org.lockstep.replica.view.JoinWarmUp;
 import org.lockstep.replica.view.ViewListener;
 import org.lockstep.replica.view.WriteStall;
 import org.lockstep.state.machine.StateMachine;
@@ -79,6 +80,7 @@ public final class Replica {
     private final Replay replay;
     private final CatchUp catchUp;
     private final LowDiskPolicy lowDisk;
+    private final JoinWarmUp warmUp;
     private final Incarnations incarnations;
     private final ReplicaStatus status;
     private final ReplicaShutdown shutdown;
@@ -147,6 +149,7 @@ public final class Replica {
         WriteStall stall = new WriteStall(current, view, settings, loop::nanoTime, log::blockedAt);
         lowDisk = new LowDiskPolicy(current, settings, stall::isReportedBy, this::submitMarker, loop::nanoTime,
                 catchUp.headroom(), new StateSizes(state, applier::applied, settings), catchUp);
+        warmUp = new JoinWarmUp(current, loop::nanoTime);
         SkewLog skewLog = new SkewLog();
         Incarnations.Factory factory = (owner, core, followed) -> {
             SlotDelivery delivery = new SlotDelivery(loop, current, applier, view, requests, own, barriers, checkpoints, held, catchUp,
@@ -157,6 +160,7 @@ public final class Replica {
             Runnable afterTick = () -> {
                 stall.tick(fetches.checkBehind());
                 lowDisk.tick();
+                warmUp.tick();
             };
             return new Incarnation(loop, core, followed, requests, logEffects, applyEffects, fetches, clock, skewLog,
                     () -> backlog.isBehind() || current.stableBytes() >= backlog.diskBudgetBytes() || held.isHolding(), afterTick, fatal);
@@ -184,6 +188,11 @@ public final class Replica {
     /** While {@code value} says that the disk of any server is low, this server limits its writes in flight. */
     public void setAnyDiskIsLow(BooleanSupplier value) {
         checkpoints.backlog().setAnyDiskIsLow(value);
+    }
+
+    /** What this process does before it first joins a running view. To be set before {@link #start}. */
+    public void setJoinRehearsal(JoinWarmUp.Rehearsal rehearsal) {
+        warmUp.setRehearsal(rehearsal);
     }
 
     /** Starts threads, timers and the first incarnation, which found {@code found} on its disk. Not on the main event loop. */

@@ -308,6 +308,7 @@ public abstract class ServerProcess implements AutoCloseable {
             flags.add("-D" + ConsoleLogging.LEVEL_PROPERTY + "=" + options.logLevel()); // earlier releases read the file
         }
         flags.add("-Dlockstep.log.direct=true"); // tests read the output right after an event, or after kill -9
+        flags.add("-Dlockstep.handover.skipWarmUp=true"); // it would double the cost of each restart
         flags.addAll(requiredJvmFlags());
         flags.addAll(options.jvmFlags());
         List<String> command = new ArrayList<>(options.commandPrefix());

@@ -34,6 +34,8 @@ public final class Context {
     /** Real time, which never runs back. A member's own lease ends by it. */
     public long now;
     public Input.LowDisk lowDisk = new Input.LowDisk(false, false);
+    /** See {@link Input.WarmingUp}. */
+    public boolean isWarmingUp;
     private long elapsedNanos;
 
     public Context(MemberId self, EnsembleOptions options) {

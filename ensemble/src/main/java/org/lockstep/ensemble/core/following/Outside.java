@@ -289,6 +289,9 @@ public final class Outside {
         if (onlyFollows() || !follower.isNear()) {
             return "it is reading the log of server " + follower.feederId() + ", starting at " + follower.applied();
         }
+        if (context.isWarmingUp) {
+            return "it has caught up, and is warming up its code before it joins the view";
+        }
         return probe.answers() || probe.isPostponed()
                 ? "it has caught up and is asking to be admitted; the members log their attempts to admit it"
                 : "an fsync on its disk must complete within failureTimeout before it asks to be admitted";
@@ -315,7 +318,7 @@ public final class Outside {
         probe.tick();
         links.look(decided);
         if (probe.works()) {
-            boolean ifNeeded = !probe.answers() || !links.areWhole() || isOnProbation(decided);
+            boolean ifNeeded = !probe.answers() || !links.areWhole() || isOnProbation(decided) || context.isWarmingUp; // rule P8
             // While a cut is staged this process must not follow, so it could never reach the members' horizon.
             Position applied = awaitsCut.getAsBoolean() ? null : follower.applied();
             context.broadcast(new Message.JoinRequest(decided.viewId(), ifNeeded, applied));

@@ -282,6 +282,8 @@ public final class EnsembleMember {
             lifecycle.holdFirstView(hold.held());
         } else if (input instanceof Input.LowDisk lowDisk) {
             context.lowDisk = lowDisk;
+        } else if (input instanceof Input.WarmingUp warmingUp) {
+            context.isWarmingUp = warmingUp.active();
         } else if (input instanceof Input.Found found) {
             disk.found(found);
         } else if (input instanceof CarryOver carried) {
