@@ -5,8 +5,10 @@
 readonly OPTIMIZER_MILLICORES=500
 # What a server needs beside its heap and the collector's tables.
 readonly NATIVE_MIB=128
+readonly INITIAL_HEAP_MIB=96
 
 readonly OTHER_COLLECTOR='\+Use(Serial|Parallel|Shenandoah|Z)GC|-UseG1GC|(\+Never|-Always)ActAsServerClassMachine'
+readonly INITIAL_HEAP='-Xm[sn]|(Initial|Min|SoftMax)HeapSize|InitialRAM|NewSize'
 # Such a file may contain any flag.
 readonly FLAG_FILE='-XX:(VMOptionsFile|Flags)=|[[:space:]]@'
 # In the order in which the JVM reads them.
@@ -30,9 +32,19 @@ find_tuning() {
     fi
     # The heap starts small and grows with the load. Unlike -Xms, this suits any -Xmx.
     [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *InitialRAM* ]] || TUNING+=(-XX:InitialRAMPercentage=0)
+    # Below this size G1 leaves the young generation only one or two regions, and collects every few seconds.
+    if (($(users_size '-Xmx|-XX:MaxHeapSize=') >= 2 * INITIAL_HEAP_MIB)) && ! user_sets "$INITIAL_HEAP|$FLAG_FILE"; then
+        TUNING+=("-Xms${INITIAL_HEAP_MIB}m")
+    fi
+    # Otherwise loading the server's own classes starts a marking cycle.
+    user_sets MetaspaceSize || TUNING+=(-XX:MetaspaceSize=64m)
     # A member that is still compiling delays everybody's writes. Less inlining halves the optimizing compiler's work.
     if grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$1"; then
         TUNING+=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=7)
+        # 40 times the defaults. A saturated server reaches them in seconds, and a light load spreads that work over hours.
+        user_sets 'Tier4|CompileThreshold|TieredCompilation|CompilationMode' ||
+            TUNING+=(-XX:Tier4InvocationThreshold=200000 -XX:Tier4MinInvocationThreshold=24000
+                -XX:Tier4CompileThreshold=600000 -XX:Tier4BackEdgeThreshold=1600000)
     fi
     # By default, an idle JVM wakes up 24 times a second to update jstat's counters and to look for unused monitors.
     TUNING+=(-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=1000)

@@ -21,7 +21,8 @@ final class ScriptTuning {
     private ScriptTuning() {}
 
     static List<String> flags(ServerOptions options) {
-        Question question = new Question(String.join(" ", options.jvmFlags()), options.serverId() != 0);
+        String given = "-Xmx" + options.heapMegabytes() + "m " + String.join(" ", options.jvmFlags());
+        Question question = new Question(given, options.serverId() != 0);
         return ANSWERS.computeIfAbsent(question, ScriptTuning::ask);
     }
 
