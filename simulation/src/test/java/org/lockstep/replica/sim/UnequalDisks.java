@@ -49,6 +49,8 @@ final class UnequalDisks {
         NEEDED_AFTER_OVERWRITES(UnequalDisks::needAfterOverwrites),
         /** The same after a leak, which fits in its log but not in its state as well. It is restarted. */
         NEEDED_AFTER_A_LEAK(UnequalDisks::needAfterLeak),
+        /** The same, and the many ephemerals that it knows have expired, which frees next to nothing. */
+        NEEDED_AFTER_A_LEAK_AND_AN_EXPIRY(UnequalDisks::needAfterLeakAndExpiry),
         /** The leak is deleted bit by bit, and resumes just when the full server has deleted its own state. */
         LEAK_IS_DELETED(run -> {
             run.outgrow(BACKLOG_BYTES);
@@ -187,9 +189,7 @@ final class UnequalDisks {
 
     private void needAfterEphemerals() {
         outgrow(0);
-        for (int i = 0; i < EPHEMERALS; i++) {
-            require(leak.register(), "writes fail%n%s", simulation);
-        }
+        registerEphemerals();
         pass(2 * SECOND);
         others.get(1).kill(false);
         requireWrites();
@@ -206,6 +206,23 @@ final class UnequalDisks {
             pass(6 * SECOND);
             require(hasStopped(), "the full server does not say so%n%s", simulation);
             restart(List.of(small));
+        }
+    }
+
+    private void needAfterLeakAndExpiry() {
+        leak.prefer(small.serverId()); // so that the session ends with that server
+        registerEphemerals();
+        missAndRestart(() -> {
+            pass(100 * MILLI); // the leak outlasts the session
+            return leak.create();
+        });
+        pass(10 * SECOND);
+        require(hasStopped(), "the full server does not say so%n%s", simulation);
+    }
+
+    private void registerEphemerals() {
+        for (int i = 0; i < EPHEMERALS; i++) {
+            require(leak.register(), "writes fail%n%s", simulation);
         }
     }
 

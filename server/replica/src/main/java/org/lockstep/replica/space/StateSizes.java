@@ -18,7 +18,7 @@ import org.lockstep.state.machine.StateMachine;
 @NullMarked
 public final class StateSizes {
     private static final String KEY = "stateSize";
-    /** Not announced by release 0.7.0, nor by a server that has had no ephemerals. */
+    /** Not announced by release 0.7.0. */
     private static final String EPHEMERALS_KEY = "ephemerals";
 
     private static final Pattern COUNT = Pattern.compile("\\d{1,10}");
@@ -39,7 +39,7 @@ public final class StateSizes {
     private final Supplier<Position> applied;
     private final ReplicaSettings settings;
     private byte @Nullable [] announcedMark;
-    private long announcedEphemerals;
+    private long announcedEphemerals = -1;
 
     public StateSizes(StateMachine state, Supplier<Position> applied, ReplicaSettings settings) {
         this.state = state;
@@ -82,10 +82,11 @@ public final class StateSizes {
                 : Optional.empty();
     }
 
+    /** Negative if that server has fewer ephemerals: their claims must not hide the growth of other znodes. */
     private long furtherClaims(@Nullable ServerSettings other) {
         String count = other == null ? "" : other.details().getOrDefault(EPHEMERALS_KEY, "");
         long further = COUNT.matcher(count).matches() ? Long.parseLong(count) - state.ephemeralCount() : 0;
-        return Math.max(0, further) * EPHEMERAL_CLAIM_BYTES;
+        return further * EPHEMERAL_CLAIM_BYTES;
     }
 
     /** The growth up to the newest checkpoint among these servers. Catching up stores it, by log or by copy. */
