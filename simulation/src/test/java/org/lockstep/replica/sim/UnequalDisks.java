@@ -47,6 +47,10 @@ final class UnequalDisks {
         NEEDED_AFTER_EPHEMERALS(UnequalDisks::needAfterEphemerals),
         /** The small server was down, and a restart needs it. The overwrites that it has missed fit, but not twice. */
         NEEDED_AFTER_OVERWRITES(UnequalDisks::needAfterOverwrites),
+        /** The same, but its first attempt has stored half of them before it gives up. */
+        NEEDED_AFTER_MANY_OVERWRITES(UnequalDisks::needAfterManyOverwrites),
+        /** The same after a leak that was deleted again, which no announced size shows. */
+        NEEDED_AFTER_A_DELETED_LEAK(UnequalDisks::needAfterDeletedLeak),
         /** The same after a leak, which fits in its log but not in its state as well. It is restarted. */
         NEEDED_AFTER_A_LEAK(UnequalDisks::needAfterLeak),
         /** The same, and the many ephemerals that it knows have expired, which frees next to nothing. */
@@ -200,6 +204,22 @@ final class UnequalDisks {
         requireWrites();
     }
 
+    private void needAfterManyOverwrites() {
+        others.forEach(machine -> machine.volume().leaveFree(4 * LARGE_BYTES));
+        small.volume().leaveFree(4 * BACKLOG_BYTES);
+        missWhile(() -> write(leak::overwrite, 3 * BACKLOG_BYTES));
+        requireWrites();
+    }
+
+    private void needAfterDeletedLeak() {
+        missWhile(() -> {
+            write(leak::create, BACKLOG_BYTES);
+            write(leak::delete, BACKLOG_BYTES);
+        });
+        pass(10 * SECOND);
+        require(hasStopped(), "the full server does not say so%n%s", simulation);
+    }
+
     private void needAfterLeak() {
         missAndRestart(leak::create);
         for (int i = 0; i < 3; i++) {
@@ -227,10 +247,15 @@ final class UnequalDisks {
     }
 
     private void missAndRestart(BooleanSupplier write) {
+        missWhile(() -> write(write, BACKLOG_BYTES));
+    }
+
+    /** The small server is down during these writes, and is then needed for a restart. */
+    private void missWhile(Runnable writes) {
         write(leak::create, LeakingClient.VALUE_BYTES);
         pass(2 * SECOND);
         small.kill(false);
-        write(write, BACKLOG_BYTES);
+        writes.run();
         pass(2 * SECOND);
         others.get(0).kill(false);
         restart(List.of(others.get(1), small));

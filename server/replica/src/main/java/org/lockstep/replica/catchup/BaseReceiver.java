@@ -2,7 +2,6 @@ package org.lockstep.replica.catchup;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongPredicate;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.LogRange;
@@ -31,14 +30,13 @@ final class BaseReceiver implements BulkReceiver {
     private final ViewRecord value;
     private final Stream stream;
     private final PartReader parts;
-    private final LongPredicate hasSpaceFor;
+    private final CatchUpSpace.Base space;
     private final Outcome outcome;
     private final StallDetector stalls;
     private final List<ViewRecord> views;
     private final List<Slot> slots;
     private Position gatheredAfter;
     private long gatheredBytes;
-    private long receivedBytes;
     private int untakenChunks;
     private int commits;
     private Position upTo;
@@ -48,10 +46,10 @@ final class BaseReceiver implements BulkReceiver {
      * @param unwritten what this server has up to {@code from} and its log lacks
      * @param from the place behind which it begins
      * @param slotBytesMax the largest payload of a slot
-     * @param hasSpaceFor whether the disk can take a base of this many bytes
+     * @param space says whether the disk can take the base
      */
     BaseReceiver(MainLoop loop, LogSide log, ViewRecord value, LogRange unwritten, Position from, int slotBytesMax, Stream stream,
-            LongPredicate hasSpaceFor, Outcome outcome) {
+            CatchUpSpace.Base space, Outcome outcome) {
         this.loop = loop;
         this.log = log;
         this.value = value;
@@ -61,7 +59,7 @@ final class BaseReceiver implements BulkReceiver {
         this.upTo = from;
         this.stream = stream;
         this.parts = new PartReader(slotBytesMax + (8 << 20));
-        this.hasSpaceFor = hasSpaceFor;
+        this.space = space;
         this.outcome = outcome;
         this.stalls = new StallDetector(loop);
     }
@@ -104,9 +102,8 @@ final class BaseReceiver implements BulkReceiver {
             views.addAll(range.views());
             slots.addAll(range.slots());
             gatheredBytes += range.bytes();
-            receivedBytes += range.slots().isEmpty() ? 0 : range.bytes();
         }
-        if (!hasSpaceFor.test(receivedBytes)) {
+        if (!space.admits(ranges)) {
             giveUp("the receiver has too little disk space");
             return;
         }
@@ -140,6 +137,7 @@ final class BaseReceiver implements BulkReceiver {
         slots.clear();
         gatheredBytes = 0;
         commits++;
+        space.storing();
         stalls.workBegins();
         log.execute(held -> {
             boolean fits = stage(held, range, whole);

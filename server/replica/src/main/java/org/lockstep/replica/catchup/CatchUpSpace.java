@@ -1,7 +1,8 @@
 package org.lockstep.replica.catchup;
 
-import java.util.function.LongPredicate;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.LogRange;
 
 /** What a server outside the view asks before it stores any of the log. On the main event loop. */
 @NullMarked
@@ -16,6 +17,15 @@ public interface CatchUpSpace {
     /** Whether to ask for the base of a view. Its size is unknown until it has arrived. */
     boolean mayFetchBase();
 
-    /** A base begins to arrive. The result says whether to take it, given its size so far. */
-    LongPredicate beginBase();
+    /** A base begins to arrive. */
+    Base beginBase();
+
+    /** One attempt to store a base. */
+    interface Base {
+        /** Whether to take these parts too. */
+        boolean admits(List<LogRange> parts);
+
+        /** All parts that were admitted go to the log now. */
+        void storing();
+    }
 }

@@ -1,9 +1,10 @@
 package org.lockstep.replica.space;
 
-import java.util.function.LongPredicate;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.catchup.CatchUpSpace;
 import org.lockstep.replica.view.RunningCore;
@@ -29,6 +30,8 @@ public final class Headroom implements CatchUpSpace {
     private long refusedBytes;
     private long refusedInViewId;
     private boolean wasRefusedAsLastResort;
+    private long stagedBytes;
+    private long stagedInViewId;
 
     private FreeSpace lastMeasurement = FreeSpace.UNLIMITED;
     /** Feeds that were admitted since the last measurement, and just before it. It may show none of them yet. */
@@ -63,7 +66,7 @@ public final class Headroom implements CatchUpSpace {
         growthBytes = value ? stateGrowth.getAsLong() : 0;
     }
 
-    /** While this is set, a base needs space only for itself and the known growth, not for the worst case. */
+    /** While this is set, the overwrites in a base need space only in the log. */
     void setLastResort(boolean value) {
         isLastResort = value;
     }
@@ -97,6 +100,7 @@ public final class Headroom implements CatchUpSpace {
         boolean admits =
                 fits(growthBytes) && fits(COPIES * (bytes + admittedBytes + admittedEarlierBytes) + unwrittenBytes);
         admittedBytes += admits ? bytes : 0;
+        stagedBytes = admits ? 0 : stagedBytes; // the feeds take that space
         return admits;
     }
 
@@ -105,19 +109,37 @@ public final class Headroom implements CatchUpSpace {
         return neededBytes() == 0 || fits(neededBytes());
     }
 
-    /**
-     * None of it is applied before the view has begun, so the space for that must be left. The state can grow by more
-     * than these bytes, because an earlier attempt may have stored a part of the base.
-     */
     @Override
-    public LongPredicate beginBase() {
-        long availableAtStart = availableBytes();
-        return bytes -> {
-            long applyBytes = Math.max(stateGrowth.getAsLong(), isLastResort ? 0 : bytes);
-            boolean admits = bytes == 0 || bytes + applyBytes <= availableAtStart && fits(applyBytes);
-            setRefused(admits ? 0 : bytes + applyBytes);
+    public Base beginBase() {
+        if (stagedInViewId != decidedViewId()) {
+            stagedInViewId = decidedViewId();
+            stagedBytes = 0;
+        }
+        return new IncomingBase();
+    }
+
+    /** None of it is applied before the view has begun, so the space for that must be left. */
+    private final class IncomingBase implements Base {
+        private final BaseSize size = new BaseSize();
+        private final long availableAtStart = availableBytes();
+        /** Each attempt starts from the beginning, and reuses the space that an earlier one has taken in the log. */
+        private final long reusedBytes = stagedBytes;
+
+        @Override
+        public boolean admits(List<LogRange> parts) {
+            parts.forEach(size::add);
+            long bytes = size.bytes();
+            long applyBytes = Math.max(stateGrowth.getAsLong(), isLastResort ? size.createBytes() : bytes);
+            long neededBytes = Math.max(0, bytes - reusedBytes) + applyBytes;
+            boolean admits = bytes == 0 || neededBytes <= availableAtStart && fits(applyBytes);
+            setRefused(admits ? 0 : neededBytes);
             return admits;
-        };
+        }
+
+        @Override
+        public void storing() {
+            stagedBytes = Math.max(stagedBytes, size.bytes());
+        }
     }
 
     private void setRefused(long bytes) {

@@ -89,9 +89,19 @@ public final class StateSizes {
         return further * EPHEMERAL_CLAIM_BYTES;
     }
 
-    /** The growth up to the newest checkpoint among these servers. Catching up stores it, by log or by copy. */
-    long growthBytes(Collection<Integer> serverIds) {
+    private boolean countsEphemerals(int serverId) {
+        ServerSettings other = settings.announced(serverId);
+        return other != null && other.details().containsKey(EPHEMERALS_KEY);
+    }
+
+    /**
+     * The growth up to the newest checkpoint among these servers. Catching up stores it, by log or by copy.
+     *
+     * @param acceptsClaims whether to use the sizes of release 0.7.0, which ephemerals can make many times too large
+     */
+    long growthBytes(Collection<Integer> serverIds, boolean acceptsClaims) {
         return serverIds.stream()
+                .filter(serverId -> acceptsClaims || countsEphemerals(serverId))
                 .flatMap(serverId -> of(serverId).stream())
                 .max(Comparator.comparing(NewerState::checkpoint))
                 .map(newer -> newer.growthBytes() - newer.claimedBytes())
