@@ -1,5 +1,6 @@
 package org.lockstep.server;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.lockstep.server.ScratchClients.create;
 import static org.lockstep.server.ScratchClients.delete;
 import static org.lockstep.server.ScratchClients.read;
@@ -10,8 +11,11 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.directory.DirectoryReplacement;
@@ -49,6 +53,8 @@ final class WarmUp {
     /** Only the running server knows what it claims of the free space. */
     private static final DiskSpace.Usage USUAL_CLAIMS = new DiskSpace.Usage(32 << 20, 0, 0, 1);
 
+    private static final String DIRECTORY_PREFIX = "lockstep-warm-up";
+    private static final Duration ABANDONED_AFTER = Duration.ofMinutes(2);
     /** True in the threads of a rehearsal. */
     private static final InheritableThreadLocal<Boolean> IS_SCRATCH = new InheritableThreadLocal<>();
 
@@ -88,7 +94,8 @@ final class WarmUp {
     /** A failure only makes the real thing slower. */
     private static boolean run(int serverCount, Script script) {
         try {
-            Path directory = Files.createTempDirectory("lockstep-warm-up");
+            Path directory = Files.createTempDirectory(DIRECTORY_PREFIX);
+            deleteAbandoned(directory);
             Runnable unmute = muteLog();
             IS_SCRATCH.set(true);
             try (ScratchServers servers = new ScratchServers(directory, serverCount)) {
@@ -102,6 +109,22 @@ final class WarmUp {
         } catch (IOException | ConfigException | RuntimeException e) {
             LOG.warn("Cannot warm up in java.io.tmpdir, so clients will wait longer: {}", e.toString());
             return false;
+        }
+    }
+
+    /** A process that ends during its warm-up leaves its directory behind, and a crash loop would fill the disk. */
+    private static void deleteAbandoned(Path own) {
+        Instant limit = Instant.now().minus(ABANDONED_AFTER);
+        try (DirectoryStream<Path> others = Files.newDirectoryStream(own.toAbsolutePath().resolveSibling(""), DIRECTORY_PREFIX + "[0-9]*")) {
+            for (Path other : others) {
+                if (Files.isDirectory(other, NOFOLLOW_LINKS)
+                        && Files.getOwner(other, NOFOLLOW_LINKS).equals(Files.getOwner(own))
+                        && Files.getLastModifiedTime(other).toInstant().isBefore(limit)) {
+                    DirectoryReplacement.deleteTree(other);
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Cannot delete the files of an earlier warm-up", e);
         }
     }
 

@@ -270,6 +270,8 @@ final class Machine {
         replica = backend.replica();
         observer = backend.observer();
         frontend = attachedFrontend;
+        long warmAt = world.now() + overrides.warmUpNanos;
+        replica.setJoinRehearsal(wanted -> wanted && world.now() < warmAt);
     }
 
     /** Only a planted I/O error may end a server, unless a script expects the failure. */

@@ -17,6 +17,9 @@ final class Overrides {
     Supplier<DeadlyRequests> poisonRequests = DeadlyRequests::inMemory;
 
     boolean logHasRoomForLargeWrites;
+    /** How long a new process rehearses before it joins. */
+    long warmUpNanos;
+
     Runnable beforeClosingMark = () -> {};
     /** If set, it receives fatal errors and the process lives on, like an embedded server. */
     FatalHandler fatal;

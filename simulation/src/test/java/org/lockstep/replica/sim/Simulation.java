@@ -153,6 +153,9 @@ final class Simulation {
     }
 
     Result run() {
+        for (int id = 1; id <= servers(); id++) {
+            machine(id).overrides.warmUpNanos = (config.seed() + id) % 3 * World.SECOND / 2;
+        }
         return runAndClean(this::runAll);
     }
 

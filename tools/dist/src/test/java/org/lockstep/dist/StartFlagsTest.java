@@ -42,7 +42,20 @@ class StartFlagsTest {
         String flags = "-XX:+PrintCommandLineFlags -version";
         String said = run(flags, "bash", SCRIPT.toString(), "start-foreground", ensemble.toString());
         assertTrue(said.contains("-XX:FreqInlineSize="), said);
+        assertTrue(said.contains("-XX:Tier4InvocationThreshold="), said);
         assertFalse(start(flags).contains("Inline"));
+    }
+
+    @Test
+    void theInitialHeapYieldsToTheUsersFlags() throws Exception {
+        String flags = "-XX:+PrintCommandLineFlags -version";
+        String ours = "-XX:MinHeapSize=" + (96 << 20);
+
+        assertTrue(start(flags).contains(ours));
+        for (String given : List.of("-Xmx64m", "-XX:InitialHeapSize=32m", "-XX:InitialRAMPercentage=1")) {
+            String said = start(given + " " + flags);
+            assertTrue(said.contains("Runtime Environment") && !said.contains(ours), said);
+        }
     }
 
     @Test
