@@ -60,6 +60,22 @@ class LivenessTest {
         pauseOnSlowDisks(PlantedBug.NONE);
     }
 
+    /** Appends queue behind the fsyncs of a barrier, so every member lacks the next slot for a while. */
+    @Test
+    void theLastOfSeveralSlowDisksToFinishStays() {
+        Outage outage = new Outage(1, 3, FsyncPolicy.NO_SYNC, PlantedBug.NONE);
+        outage.simulation.clients().fallSilent();
+        outage.runFor(SECOND);
+        slowDownDisks(outage, 2, 300 * MILLI);
+        outage.node(3).setFsyncNanos(315 * MILLI);
+        int unusedSession = 1000;
+        outage.node(1).request(Payload.request(unusedSession, 1, true));
+        outage.runFor(20 * MILLI);
+        outage.node(1).request(Payload.request(unusedSession, 2, false));
+        outage.runFor(5 * SECOND);
+        assertEquals(1, outage.views());
+    }
+
     @Tag("planted")
     @Test
     void theSimulatorFindsADemotionThatDoesNotPay() {

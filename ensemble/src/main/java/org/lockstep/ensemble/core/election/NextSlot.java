@@ -97,13 +97,17 @@ final class NextSlot {
         boolean waits = waitedNanos() > 0;
         member.slotWaitNanos = waitedNanos();
         member.lacksSlot = waits && lacksSlot(rank);
+        member.isBlamedBySender = waits && Order.rank(head) != view.me() && blames(Order.rank(head), rank);
         member.diskWaitNanos = waits && waitsForDiskOf(rank) ? context.awake.now() - headUnsyncedAt : 0;
     }
 
     /** A missing append could also be the fault of a link, unless that member blames itself. */
     private boolean waitsForDiskOf(int rank) {
-        boolean blamesItself = context.lagReports.of(view.serverId(rank), view.serverId(rank)) == StandbyReason.BUSY;
-        return !hasFsynced(rank) && (lacksSlot(rank) ? blamesItself : !isFsyncedByEnough());
+        return !hasFsynced(rank) && (lacksSlot(rank) ? blames(rank, rank) : !isFsyncedByEnough());
+    }
+
+    private boolean blames(int reporter, int rank) {
+        return context.lagReports.of(view.serverId(reporter), view.serverId(rank)) == StandbyReason.BUSY;
     }
 
     /**

@@ -91,13 +91,15 @@ public final class HealthRules {
 
     /**
      * That member is heard, but the next slot does not get through to it. This must not wait for a long lag
-     * timeout: after a failure timeout, that member would suspect the healthy sender.
+     * timeout: after a failure timeout, that member would suspect the healthy sender. A member whose links work
+     * is only waiting for its disk, which may be no slower than the others.
      */
     private static boolean receivesNothing(Observation member, Baseline others) {
         long waited = member.slotWaitNanos;
         return member.lacksSlot
                 && waited >= others.options().failureTimeoutNanos() / 2
-                && member.silenceNanos < waited / 2;
+                && member.silenceNanos < waited / 2
+                && (member.unansweredNanos > waited / 2 || member.isBlamedBySender);
     }
 
     /** Behind a long queue a voter is still heard, but too few answers come to measure its round trip. */

@@ -38,6 +38,9 @@ public final class Observation {
     /** Whether the next slot waits for its append or its claim. */
     public boolean lacksSlot;
 
+    /** Whether the next slot's sender is another member than the observer, and reports it as busy. */
+    public boolean isBlamedBySender;
+
     /** For how long the next slot has waited for its disk since the observer's own fsync. */
     public long diskWaitNanos;
 

@@ -80,6 +80,7 @@ class HealthRulesTest {
         assertLimit(Verdict.HUNG_DISK, 100, (voter, nanos) -> voter.diskWaitNanos = nanos);
         assertLimit(Verdict.DEAF, 500, (voter, nanos) -> {
             voter.lacksSlot = true;
+            voter.unansweredNanos = nanos;
             voter.slotWaitNanos = nanos;
         });
     }
