@@ -141,6 +141,21 @@ class SickServerTest {
         assertTrue(outage.views() <= 8, outage.views() + " views");
     }
 
+    /** At feature level 1 there is no standby, so a server that leaves the view is excluded. */
+    @Test
+    void aServerThatWasOftenExcludedReturnsSoonAfterItsLinksHeal() {
+        Outage outage = new Outage(
+                Outage.config(1, 3, FsyncPolicy.DURABLE, PlantedBug.NONE),
+                settings -> settings.follow(LevelPlan.at(1)));
+        for (int exclusions = 1; exclusions <= 7; exclusions++) {
+            outage.sickness.flap(3, SECOND, 0, outage.simulation.now() + SECOND);
+            outage.runFor(SECOND);
+            assertEquals(List.of(1, 2), outage.members());
+            outage.runFor(20 * SimConfig.FAILURE_TIMEOUT_NANOS);
+            assertEquals(List.of(1, 2, 3), outage.members(), "after " + exclusions + " exclusions");
+        }
+    }
+
     @Test
     void oneEndOfALossyLinkLeaves() {
         Outage outage = Outage.withManyClients(1, 3);
@@ -206,7 +221,7 @@ class SickServerTest {
         simulation.settings().setFailureTimeout(SECOND);
         simulation.begin();
         simulation.runUntil(SECOND);
-        simulation.clients().spread(List.of(2, 3));
+        simulation.clients().spread(seed % 2 == 0 ? List.of(2) : List.of(2, 3));
         long views = simulation.checker().views();
 
         new Sickness(simulation, config).spoilLinks(1, LinkQuality.DROPS_LARGE, Long.MAX_VALUE);

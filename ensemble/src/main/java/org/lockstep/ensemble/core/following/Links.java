@@ -10,9 +10,11 @@ import org.lockstep.ensemble.core.time.StallTimer;
  * keeps its vote, and serves its clients through its feeder, as an observer does.
  *
  * <p>A link that comes and goes would let it in and out for ever. So a link that was broken must have been whole for the length of
- * this server's penalty (rule P3).
+ * this server's penalty (rule P3). That wait has a low limit, because a bad network gives strikes to healthy servers too.
  */
 public final class Links {
+    private static final int WAIT_TIMEOUTS_MAX = 16;
+
     private final Context context;
     private final StallTimer whole;
     private final StallTimer broken;
@@ -58,7 +60,8 @@ public final class Links {
 
     private long neededNanos() {
         int serverId = context.self.serverId();
-        return broke || context.penalties.hasRelapsed(serverId) ? context.penalties.nanosOf(serverId) : 0;
+        long nanos = Math.min(context.penalties.nanosOf(serverId), WAIT_TIMEOUTS_MAX * context.options.failureTimeoutNanos());
+        return broke || context.penalties.hasRelapsed(serverId) ? nanos : 0;
     }
 
     /** Whether this process is not to be a member soon: that is known, or a moment has passed. */
