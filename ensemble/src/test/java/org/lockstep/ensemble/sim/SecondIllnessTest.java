@@ -65,13 +65,31 @@ class SecondIllnessTest {
                 .forEach(seed -> assertDoesNotThrow(() -> losePacketsAtTwo(seed), "seed " + seed));
     }
 
-    /** All five share a busy host, so each also pauses now and then. */
-    static void losePacketsAtTwo(long seed) {
+    /** Neither is worse than the other, and the view cannot do without both until the standby has returned. */
+    @Test
+    void aRelapsedVoterThatHasRecoveredRelievesTwoLossyMembers() {
+        LongStream.rangeClosed(1, SEEDS)
+                .parallel()
+                .forEach(seed -> assertDoesNotThrow(() -> losePacketsAfterARelapse(seed), "seed " + seed));
+    }
+
+    private static void losePacketsAfterARelapse(long seed) {
         Outage outage = Outage.withManyClients(seed, 5);
-        IntStream.rangeClosed(1, 5).forEach(id -> outage.sickness.hiccup(id, 40 * MILLI, 700 * MILLI, Long.MAX_VALUE));
-        outage.runFor(10 * SECOND);
+        outage.sickness.stutter(1, 300 * MILLI, 3 * SECOND, outage.simulation.now() + 4 * SECOND);
+        outage.runUntil(() -> outage.node(2).standbys().get(1) == StandbyReason.RELAPSED);
+        losePackets(outage, List.of(3, 5));
+    }
+
+    static void losePacketsAtTwo(long seed) {
         List<Integer> sick =
                 List.of(1 + Math.floorMod(seed, 5), 1 + Math.floorMod(seed + 1 + Math.floorMod(seed / 5, 4), 5));
+        losePackets(Outage.withManyClients(seed, 5), sick);
+    }
+
+    /** All five share a busy host, so each also pauses now and then. */
+    private static void losePackets(Outage outage, List<Integer> sick) {
+        IntStream.rangeClosed(1, 5).forEach(id -> outage.sickness.hiccup(id, 40 * MILLI, 700 * MILLI, Long.MAX_VALUE));
+        outage.runFor(10 * SECOND);
         long before = outage.views();
         sick.forEach(id -> outage.sickness.spoilLinks(id, LinkQuality.LOSSY, Long.MAX_VALUE));
         outage.runFor(50 * SECOND);

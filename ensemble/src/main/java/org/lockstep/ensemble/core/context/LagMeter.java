@@ -55,6 +55,9 @@ public final class LagMeter {
      */
     private static final double HARM_FADE_NANOS = 30_000 * MILLI;
 
+    /** This much harm means that commits are held up for 1 % of the time. */
+    private static final double SLOW_HARM_NANOS = HARM_FADE_NANOS / 100;
+
     /** A young garbage collection or a large write may take this long, so such delays matter only if they are many. */
     private static final long SHORT_DELAY_NANOS = 20 * MILLI;
 
@@ -247,7 +250,8 @@ public final class LagMeter {
 
     /** Whether commits are often held up even without that server. */
     boolean isSlowWithout(int serverId, ViewRecord view) {
-        return ofRemaining(serverId, view, server -> server.usualDelay() - server.distance()) >= NOTICEABLE_NANOS;
+        return ofRemaining(serverId, view, server -> server.harm) > SLOW_HARM_NANOS
+                || ofRemaining(serverId, view, server -> server.usualDelay() - server.distance()) >= NOTICEABLE_NANOS;
     }
 
     /** Records what has been measured of this server, and of the members that would remain without it. */
