@@ -132,6 +132,21 @@ class SickServerTest {
         assertEquals(2, outage.views());
     }
 
+    /** The members' complaints arrive only after it has woken up. */
+    @ParameterizedTest
+    @CsvSource({"760", "820", "880"})
+    void aStandbyCannotSleepThroughItsPenalty(long sleepsAtMillis) {
+        Outage outage = new Outage(BUSY);
+        outage.node(3).pause(150 * MILLI);
+        outage.runFor(sleepsAtMillis * MILLI);
+        assertEquals(List.of(1, 2), outage.members());
+        outage.sickness.moveAway(3, 200 * MILLI, outage.simulation.now() + 200 * MILLI);
+        outage.node(3).pause(220 * MILLI);
+        outage.runFor(700 * MILLI);
+        assertEquals(2, outage.views());
+        outage.runUntil(() -> outage.members().size() == 3);
+    }
+
     @Test
     void aFlappingServerAlsoStaysOutWithoutALagTimeout() {
         SimConfig config = SimConfig.sound(1, 3, 0, FsyncPolicy.DURABLE);

@@ -136,6 +136,7 @@ public final class Outside {
     /** This process has been paused. */
     public void resume(long pauseNanos) {
         nearAt += probation.reason() == null ? 0 : pauseNanos;
+        probation.paused();
         if (serves() && pauseNanos > context.options.failureTimeoutNanos()) {
             long before = follower.stream();
             follower.renew(); // members are to hear soon which clients live: they keep the time of their sessions

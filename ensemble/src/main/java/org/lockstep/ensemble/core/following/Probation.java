@@ -40,6 +40,11 @@ public final class Probation {
         return reason;
     }
 
+    /** The wait begins again, or this process would ask to return before it has read the members' complaints. */
+    void paused() {
+        unwellAt = context.now;
+    }
+
     /** @param hasSlowDisk whether its admission would hold up all writes for too long */
     void check(@Nullable ViewRecord decided, boolean hasSlowDisk) {
         int serverId = context.self.serverId();
