@@ -132,6 +132,21 @@ class SickServerTest {
         assertEquals(2, outage.views());
     }
 
+    /** The members' complaints arrive only after it has woken up. */
+    @ParameterizedTest
+    @CsvSource({"760", "820", "880"})
+    void aStandbyCannotSleepThroughItsPenalty(long sleepsAtMillis) {
+        Outage outage = new Outage(BUSY);
+        outage.node(3).pause(150 * MILLI);
+        outage.runFor(sleepsAtMillis * MILLI);
+        assertEquals(List.of(1, 2), outage.members());
+        outage.sickness.moveAway(3, 200 * MILLI, outage.simulation.now() + 200 * MILLI);
+        outage.node(3).pause(220 * MILLI);
+        outage.runFor(700 * MILLI);
+        assertEquals(2, outage.views());
+        outage.runUntil(() -> outage.members().size() == 3);
+    }
+
     @Test
     void aFlappingServerAlsoStaysOutWithoutALagTimeout() {
         SimConfig config = SimConfig.sound(1, 3, 0, FsyncPolicy.DURABLE);
@@ -139,6 +154,21 @@ class SickServerTest {
         outage.sickness.flap(3, SECOND, 2 * SECOND, Long.MAX_VALUE);
         outage.runFor(60 * SECOND);
         assertTrue(outage.views() <= 8, outage.views() + " views");
+    }
+
+    /** At feature level 1 there is no standby, so a server that leaves the view is excluded. */
+    @Test
+    void aServerThatWasOftenExcludedReturnsSoonAfterItsLinksHeal() {
+        Outage outage = new Outage(
+                Outage.config(1, 3, FsyncPolicy.DURABLE, PlantedBug.NONE),
+                settings -> settings.follow(LevelPlan.at(1)));
+        for (int exclusions = 1; exclusions <= 7; exclusions++) {
+            outage.sickness.flap(3, SECOND, 0, outage.simulation.now() + SECOND);
+            outage.runFor(SECOND);
+            assertEquals(List.of(1, 2), outage.members());
+            outage.runFor(20 * SimConfig.FAILURE_TIMEOUT_NANOS);
+            assertEquals(List.of(1, 2, 3), outage.members(), "after " + exclusions + " exclusions");
+        }
     }
 
     @Test
@@ -206,7 +236,7 @@ class SickServerTest {
         simulation.settings().setFailureTimeout(SECOND);
         simulation.begin();
         simulation.runUntil(SECOND);
-        simulation.clients().spread(List.of(2, 3));
+        simulation.clients().spread(seed % 2 == 0 ? List.of(2) : List.of(2, 3));
         long views = simulation.checker().views();
 
         new Sickness(simulation, config).spoilLinks(1, LinkQuality.DROPS_LARGE, Long.MAX_VALUE);
