@@ -92,6 +92,9 @@ final class SimDirectory implements Storage, OwnerRecord {
         if (whole) {
             deleteFiles();
             disk = newLogDisk();
+            if (simulation.world().now() >= config.calmNanos()) {
+                disk.calm(); // the faults have ended, also for a disk that is put in later
+            }
             ownerId = OptionalInt.empty();
             joined = false;
             replacement = false;
