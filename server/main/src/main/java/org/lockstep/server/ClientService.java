@@ -81,7 +81,8 @@ final class ClientService {
                 frontend,
                 peers,
                 host.metrics(),
-                host::ports);
+                host::ports,
+                host::adminPort);
         viewMetrics = new ViewMetrics(
                 host.metrics(), config.ensemble().standalone(), System::nanoTime, replica.status()::role);
         main.spinWhile(() -> frontend.hasSoleClient() || replica.status().hasLoneRequests());

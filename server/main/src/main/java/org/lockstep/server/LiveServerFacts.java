@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.Role;
@@ -55,11 +56,12 @@ final class LiveServerFacts implements ServerFacts {
     private final PeerPort peers;
     private final MetricRegistry metrics;
     private final Supplier<ClientPorts> ports;
+    private final IntSupplier adminPort;
     private final boolean replacesQuarantinedDisk;
     private final long startedNanos = System.nanoTime();
 
     LiveServerFacts(Supplier<ServerConfig> config, DataDirectory directory, DiskRoom room, StateStore storedState,
-            Backend backend, Frontend desk, PeerPort peers, MetricRegistry metrics, Supplier<ClientPorts> ports) {
+            Backend backend, Frontend desk, PeerPort peers, MetricRegistry metrics, Supplier<ClientPorts> ports, IntSupplier adminPort) {
         this.config = config;
         this.directory = directory;
         this.room = room;
@@ -71,6 +73,7 @@ final class LiveServerFacts implements ServerFacts {
         this.peers = peers;
         this.metrics = metrics;
         this.ports = ports;
+        this.adminPort = adminPort;
         this.replacesQuarantinedDisk = room.sizes().setAsideCount() > 0 && directory.isReplacement();
     }
 
@@ -105,6 +108,11 @@ final class LiveServerFacts implements ServerFacts {
     @Override
     public int clientPort() {
         return ports.get().plainPort();
+    }
+
+    @Override
+    public int adminPort() {
+        return adminPort.getAsInt();
     }
 
     @Override

@@ -143,6 +143,11 @@ public final class LockstepServer implements AutoCloseable {
         host.setHttpCertificates(certificates);
     }
 
+    /** As {@link ServerFacts#adminPort}. */
+    void setAdminPort(int port) {
+        host.setAdminPort(port);
+    }
+
     boolean isDiskLow() {
         return host.platform().isDiskLow();
     }

@@ -92,7 +92,10 @@ public final class Main {
             surfaces.show(server);
             running.complete(server);
             Banner.print(config, server);
-            shown.thenAccept(port -> port.ifPresent(open -> Banner.printAdminPort(config.admin(), open)));
+            shown.thenAccept(port -> {
+                server.setAdminPort(port.orElse(0));
+                port.ifPresent(open -> Banner.printAdminPort(config.admin(), open));
+            });
             ServiceManager.ready((config.ensemble().standalone() ? "serves" : "listens for") + " ZooKeeper clients on "
                     + server.clientAddress());
             hook.started(() -> stop(server, predecessor, stopped));

@@ -47,6 +47,7 @@ final class ServerHost implements Host, AutoCloseable {
     private volatile ServerConfig config;
     private volatile @Nullable ServerPlatform platform;
     private volatile @Nullable ClientPorts ports;
+    private volatile int adminPort;
     private volatile BiConsumer<Integer, byte[]> noteListener = (serverId, note) -> {};
     private volatile Supplier<List<CertificateExpiry>> httpCertificates = List::of;
     private @Nullable HandoverSink handoverSink;
@@ -59,6 +60,7 @@ final class ServerHost implements Host, AutoCloseable {
         this.fatal = fatal;
         this.configured = config.ensemble();
         this.config = config;
+        this.adminPort = config.admin().port();
         this.files = new ConfigDirectory(config);
     }
 
@@ -86,6 +88,15 @@ final class ServerHost implements Host, AutoCloseable {
 
     void setPorts(ClientPorts opened) {
         ports = opened;
+    }
+
+    /** As {@link ServerFacts#adminPort}. */
+    int adminPort() {
+        return adminPort;
+    }
+
+    void setAdminPort(int port) {
+        adminPort = port;
     }
 
     InheritedListeners inheritedListeners() {

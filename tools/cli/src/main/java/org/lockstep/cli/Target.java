@@ -53,7 +53,7 @@ final class Target {
     /** The admin servers at the given addresses, or else the one in the configuration. */
     List<AdminAddress> adminServers(ServerOption server, Tool command, Connector connector, boolean sendsPassword) {
         List<String> given = addresses(server);
-        List<String> addresses = given.isEmpty() ? List.of(AdminUrl.configuredAddress(settings())) : given;
+        List<String> addresses = given.isEmpty() ? configuredAdminServers() : given;
         for (String address : addresses) {
             if (AdminUrl.parse(address, "").isEmpty()) {
                 throw command.usageError("There is no address in '" + address + "'; expected HOST:PORT.");
@@ -62,6 +62,17 @@ final class Target {
         return addresses.stream()
                 .map(address -> new AdminAddress(address, !given.isEmpty(), connector, sendsPassword))
                 .toList();
+    }
+
+    /** With {@code admin.serverPort=0}, only a client port can tell which port the server has chosen. */
+    private List<String> configuredAdminServers() {
+        Properties settings = settings();
+        String admin = AdminUrl.configuredAddress(settings);
+        try {
+            return admin.endsWith(":0") ? Discovery.clientAddresses(withDynamicFile(settings), false) : List.of(admin);
+        } catch (ConfigException e) {
+            throw new CommandFailure(INVALID, e);
+        }
     }
 
     /** The configuration file that is named, or else the default one, even where addresses are given. */

@@ -38,7 +38,7 @@ public final class FourLetterWords {
         "ruok", server -> "imok",
         "srvr", server -> server.isAvailable() ? StatText.srvr(server) : NOT_SERVING + RoleText.lines(server.role()),
         "stat", server -> server.isAvailable() ? StatText.stat(server) : NOT_SERVING,
-        "admn", server -> adminPort(server.config().admin()),
+        "admn", FourLetterWords::adminPort,
         "isro", FourLetterWords::isReadOnly,
         "gtmk", server -> TRACE_MASK,
         "stmk", server -> TRACE_MASK, // nothing is traced here, so there is nothing to set
@@ -84,11 +84,13 @@ public final class FourLetterWords {
     }
 
     /** Lets the command line find the admin server from a client port. */
-    private static String adminPort(AdminConfig admin) {
-        if (!admin.enabled()) {
+    private static String adminPort(ServerFacts server) {
+        AdminConfig admin = server.config().admin();
+        int port = server.adminPort();
+        if (!admin.enabled() || port == 0) {
             return "off\n";
         }
-        return (admin.tls() == null || admin.takesPlainText() ? "http " : "https ") + admin.port() + " " + ProcessToken.VALUE + "\n";
+        return (admin.tls() == null || admin.takesPlainText() ? "http " : "https ") + port + " " + ProcessToken.VALUE + "\n";
     }
 
     private static String isReadOnly(ServerFacts server) {

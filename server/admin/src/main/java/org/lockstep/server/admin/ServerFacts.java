@@ -53,6 +53,9 @@ public interface ServerFacts {
     /** The port that clients connect to: the bound one, also when the configuration leaves the choice to the system. */
     int clientPort();
 
+    /** The port that the admin server has bound, or 0 if it could not. Until it has tried, this is the configured port. */
+    int adminPort();
+
     /** Where this server stands among the others; null for one that runs standalone. */
     EnsembleStatus ensemble();
 

@@ -90,6 +90,11 @@ public final class FakeServer implements ServerFacts {
     }
 
     @Override
+    public int adminPort() {
+        return config().admin().port();
+    }
+
+    @Override
     public EnsembleStatus ensemble() {
         return ensemble;
     }

@@ -71,7 +71,7 @@ public final class Ports {
         String problem = clientAddress + " is a client port, and ";
         OtherPort fromClient = namedAdminPort(client)
                 .orElseThrow(() -> new WrongPortException(problem
-                        + "its server names no admin port; check admin.enableServer, and give HOST:PORT of"
+                        + "its server names no admin port; check admin.enableServer and its log, or give HOST:PORT of"
                         + " admin.serverPort"));
         Endpoint admin = fromClient.endpoint();
         OtherPort fromAdmin;
