@@ -213,8 +213,8 @@ public enum Setting {
     CACHE_BYTES(MEMORY, "cacheBytes", bytes(0, BYTES_MAX), "8% of the heap", RESTART,
         "Heap for caching checkpointed znodes. Another 50% caches very large child lists"),
     WATCH_BYTES(MEMORY, "watchBytes", bytes(1 << 16, BYTES_MAX), "37% of the heap", RESTART,
-        "[Memory for watches](#watches-and-ephemerals). One connection may use half. The last sixteenth is reserved for"
-            + " connections using at most a 64th of what is left"),
+        "[Memory for watches](#watches-and-ephemerals). One connection may use half. A small part is reserved for"
+            + " connections with few watches"),
     EVENT_JOURNAL_BYTES(MEMORY, "eventJournalBytes", bytes(0, 1L << 30), "8m", AT_ONCE,
         "Size of the journal for event replay, `restart --keep-clients` and `lockstep history`, at most 20% of the heap. 0 turns it off."
             + " [Replicated](operations.md#replicated-settings)"),

@@ -97,10 +97,8 @@ class SettingsFilesTest {
         A server also closes the connections with the most watches if ephemerals
         that other servers have admitted need their memory.
 
-        No client loses its watches to make room for another's, so leaked watches stay until their client disconnects. The last sixteenth of the budget is a reserve, which keeps locks and latches working meanwhile.
-        Watches that a client restores after reconnecting may use half of the reserve. Watches that replace fired ones may use three quarters.
-        With a 1000 MB heap the reserve has about 23 MB, and a connection may take a 64th of what is left: 360 kB at first, and 90 kB once restored and replaced watches have taken their part.
-        A connection that needs less is refused only if many equally small ones, or ephemerals, have used up the rest.
+        No client loses its watches to make room for another's, so leaked watches stay until their client disconnects. A [reserve](internals/architecture.md#the-watch-reserve) for clients with few watches keeps locks and latches working meanwhile.
+        The runbook says how to [find the leak](troubleshooting.md#memory-is-running-out).
 
         ## Built-in limits
 
