@@ -20,12 +20,20 @@ public final class WordClient {
 
     /** The same for a port that may speak TLS. */
     public static String ask(Dialer dialer, InetSocketAddress server, String word, int timeoutMillis) {
+        try {
+            return send(dialer, server, word, timeoutMillis);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    /** Like {@link #ask}, for a caller that needs to know why there is no response. */
+    public static String send(Dialer dialer, InetSocketAddress server, String word, int timeoutMillis)
+            throws IOException {
         try (Socket socket = dialer.connect(server, timeoutMillis)) {
             socket.setSoTimeout(timeoutMillis);
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readNBytes(RESPONSE_BYTES_MAX), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            return "";
         }
     }
 }

@@ -19,6 +19,7 @@ import org.lockstep.files.VolumeSizes;
 import org.lockstep.replica.disk.FlushWatch;
 import org.lockstep.replica.space.FreeSpace;
 import org.lockstep.replica.space.ReserveFileUse;
+import org.lockstep.server.admin.QuarantinedData;
 import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.store.StateStore;
 import org.slf4j.Logger;
@@ -80,7 +81,7 @@ final class DiskRoom implements AutoCloseable {
         this.store = store;
         measure();
         count();
-        metrics.gauge("storage.set.aside", () -> () -> sizes.setAsideCount());
+        metrics.gauge(QuarantinedData.GAUGE, () -> () -> sizes.setAsideCount());
         metrics.gauge("disk.free.bytes", () -> () -> space.leastBytes());
         metrics.gauge("disk.budget.used.percent", () -> () -> usedPercent);
         metrics.gauge("disk.low", () -> () -> isLow() ? 1 : 0);

@@ -31,8 +31,8 @@ class TroubleshootingPageTest {
             "wire-compat",
             "metrics",
             "tools/cli");
-    private static final Pattern COMMAND =
-            Pattern.compile("(lockstep|zkCli.sh|curl|journalctl|kubectl|iostat|df|du|ulimit|chronyc) .*");
+    private static final Pattern COMMAND = Pattern.compile(
+            "(lockstep|zkCli.sh|curl|journalctl|kubectl|iostat|df|du|ulimit|chronyc|grep|kill|jstack|vmstat|tail) .*");
     private static final Pattern CODE_SPAN = Pattern.compile("`([^`]+)`");
     private static final Pattern STRING_LITERAL = Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"");
     private static final Pattern LITERAL_CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");

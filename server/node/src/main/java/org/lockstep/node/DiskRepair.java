@@ -181,7 +181,7 @@ final class DiskRepair {
             return found;
         }
         if (found.installed() == null && found.staged().isEmpty()) {
-            return storage.isReplacement() ? asReplacement(found) : found;
+            return storage.isReplacement() ? asReplacement(found, applied) : found;
         }
         Recovered fitted = LogFit.of(log, applied, membership.options().policy().isLazy());
         if (fitted == null) {
@@ -213,13 +213,15 @@ final class DiskRepair {
     }
 
     /** Unlike a new disk, one that replaces a damaged one must not found an ensemble. */
-    private Recovered asReplacement(Recovered found) {
-        LOG.warn(
-                "This data directory is empty and belongs to an existing ensemble: waiting for data from the other"
-                        + " servers. If all of them have quarantined their data, stop them and run zkServer.sh recover"
-                        + " (docs/recovery.md). To let this one take part in the first view of a new, empty ensemble"
-                        + " instead, remove REPLACES-DAMAGED from {}",
-                storage.path());
+    private Recovered asReplacement(Recovered found, Position applied) {
+        if (applied.equals(Position.START)) {
+            LOG.warn(
+                    "This data directory is empty and belongs to an existing ensemble: waiting for data from the other"
+                            + " servers. If all of them have quarantined their data, stop them and run zkServer.sh recover"
+                            + " (docs/recovery.md). To let this one take part in the first view of a new, empty ensemble"
+                            + " instead, remove REPLACES-DAMAGED from {}",
+                    storage.path());
+        }
         return found.withoutBase(false);
     }
 }

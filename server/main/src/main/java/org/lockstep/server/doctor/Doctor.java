@@ -22,10 +22,12 @@ public final class Doctor {
             config.warnings().forEach(line -> report.warn("configuration", line));
             if (config.fsyncPolicy().isLazy()) {
                 report.warn("configuration", "fsyncPolicy=" + config.fsyncPolicy().key()
-                        + ": a power loss can lose acknowledged writes; use durable to prevent that");
+                        + ": a power loss can lose acknowledged writes; to prevent that, set fsyncPolicy=durable and remove any forceSync");
             }
             HostCheck.run(config, report);
+            RoleCheck.run(config, report); // before the check that a hung disk would block
             DiskCheck.run(config, report);
+            QuarantineCheck.run(config, report);
             DirectoryHazards.of(config).forEach(line -> report.warn("installation", line));
             TakeoverCheck.run(config, report);
             MembershipCheck.run(config, report);

@@ -4,36 +4,30 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import org.lockstep.replica.view.RoleReport;
-import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.AdminConfig;
-import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
-import org.lockstep.server.tls.ServerStores;
-import org.lockstep.server.tls.ToolTls;
 import org.lockstep.wire.WordClient;
 
-/** Whether the server's own ports are free, or taken by itself; and the role that it reports there if it runs. */
+/** Whether the server's own ports are free, or taken by itself. */
 final class PortCheck {
     private static final int ANSWER_MILLIS_MAX = 2000;
-    private static final int TLS_MILLIS_MAX = 5000;
-    private static final int ANSWER_BYTES_MAX = 64 << 10;
+    private static final String QUORUM_PORT = "quorum port";
 
     private final Report report;
     private final RunningServer server;
+    private final ServerConfig config;
 
-    private PortCheck(Report report, RunningServer server) {
+    private PortCheck(ServerConfig config, Report report) {
         this.report = report;
-        this.server = server;
+        this.server = RunningServer.of(config.dataDir());
+        this.config = config;
     }
 
     static void run(ServerConfig config, Report report) {
-        PortCheck check = new PortCheck(report, RunningServer.of(config.dataDir()));
-        String answer = config.bindAddress() == null ? "" : srvr(config.bindAddress());
-        if (!answer.startsWith("Zookeeper version") || answer.contains("-lockstep-")) {
+        PortCheck check = new PortCheck(config, report);
+        if (!check.isHeldByZooKeeper(config.bindAddress())) {
             check.look("clientPort", config.bindAddress());
             check.look("secureClientPort", config.secureBindAddress());
-            RoleText.parse(answer).ifPresent(role -> check.reportRole(role, RoleText.field(answer, RoleText.PENDING_LIST), config.clientPort()));
         } else if (config.clientPortUntilTakeover() > 0) {
             report.ok("ports", "Apache ZooKeeper holds clientPort " + config.clientPort() + " until the takeover");
         } else {
@@ -41,13 +35,10 @@ final class PortCheck {
                     + "; stop it before starting this server");
             check.look("secureClientPort", config.secureBindAddress());
         }
-        if (config.bindAddress() == null && RunningServer.isUsing(config.dataDir())) {
-            check.reportRoleOverTls(config);
-        }
         check.look("clientPortUntilTakeover", config.addressUntilTakeover());
         if (!config.ensemble().standalone()) {
             InetSocketAddress peers = config.ensemble().peerBindAddress();
-            check.look("quorum port", new InetSocketAddress(peers.getHostString(), peers.getPort()));
+            check.look(QUORUM_PORT, new InetSocketAddress(peers.getHostString(), peers.getPort()));
         }
         AdminConfig admin = config.admin();
         check.look("admin.serverPort", admin.enabled() ? new InetSocketAddress(admin.address(), admin.port()) : null);
@@ -57,38 +48,16 @@ final class PortCheck {
                 admin.metricsHttps() == null ? null : new InetSocketAddress(admin.metricsAddress(), admin.metricsHttps().port()));
     }
 
-    private void reportRoleOverTls(ServerConfig config) {
-        try {
-            String answer = ToolTls.of(System.getenv(), ServerStores.of(config)).withoutNameCheck()
-                    .ask(reachable(config.secureBindAddress()), false, "srvr", ANSWER_BYTES_MAX, TLS_MILLIS_MAX);
-            RoleText.parse(answer)
-                    .ifPresent(role -> reportRole(role, RoleText.field(answer, RoleText.PENDING_LIST), config.secureClientPort()));
-        } catch (IOException | ConfigException e) {
-            report.warn("role", "not checked, because the connection to secureClientPort failed: " + e.getMessage());
-        }
-    }
-
-    /** The server that answers at the client port may be another one, which {@link #look} has reported then. */
-    private void reportRole(RoleReport role, String pendingList, int clientPort) {
-        if (server.ownerOf(clientPort) == RunningServer.Owner.OTHER) {
-            return;
-        }
-        if (!pendingList.isEmpty()) {
-            report.warn("membership", pendingList);
-        }
-        if (role.ready()) {
-            report.ok("role", role.sentences("This server"));
-        } else {
-            report.fail("role", role.sentences("This server"));
-        }
-    }
-
     private void look(String key, InetSocketAddress address) {
         if (address == null || address.getPort() == 0) {
             return;
         }
         if (address.isUnresolved()) {
             report.fail("ports", key + ": " + address.getHostString() + " does not resolve on this machine");
+            return;
+        }
+        if (!isLocal(address)) {
+            report.fail("ports", key + ": " + address.getHostString() + " is not an address of this machine; " + addressRemedy(key));
             return;
         }
         String port = key + " " + address.getPort();
@@ -102,17 +71,40 @@ final class PortCheck {
                 case UNKNOWN -> report.warn("ports", port + " is in use, probably by this server; to be sure, run doctor on"
                         + " Linux as the server's user");
                 case OTHER -> report.fail("ports", port + " is not available (" + e.getMessage()
-                        + "); stop the process that holds it, or configure another port or address");
+                        + (String.valueOf(e.getMessage()).contains("Permission denied") ? "); allow this user to listen on it"
+                                : "); stop the process that holds it") + ", or configure another port or address");
             }
         }
     }
 
-    /** What the server there says of itself; empty when nobody does. */
-    private static String srvr(InetSocketAddress address) {
-        return WordClient.ask(reachable(address), "srvr", ANSWER_MILLIS_MAX);
+    private String addressRemedy(String key) {
+        if (!key.equals(QUORUM_PORT)) {
+            return "correct the address in the configuration";
+        }
+        int id = config.ensemble().myId();
+        return "correct " + config.dataDir().resolve("myid") + " if this is not server " + id + ", or else the line server." + id
+                + ". Behind NAT, set quorumListenOnAllIPs=true";
     }
 
-    private static InetSocketAddress reachable(InetSocketAddress address) {
+    /** Binds any free port, so that a failure can only be due to the address. */
+    private static boolean isLocal(InetSocketAddress address) {
+        try {
+            new ServerSocket(0, 1, address.getAddress()).close();
+            return true;
+        } catch (IOException e) {
+            return address.getAddress().isAnyLocalAddress();
+        }
+    }
+
+    private boolean isHeldByZooKeeper(InetSocketAddress address) {
+        if (address == null || server.ownerOf(address.getPort()) == RunningServer.Owner.THIS_SERVER || !isLocal(address)) {
+            return false;
+        }
+        String answer = WordClient.ask(reachable(address), "srvr", ANSWER_MILLIS_MAX);
+        return answer.startsWith("Zookeeper version") && !answer.contains("-lockstep-");
+    }
+
+    static InetSocketAddress reachable(InetSocketAddress address) {
         InetAddress host = address.getAddress().isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address.getAddress();
         return new InetSocketAddress(host, address.getPort());
     }

@@ -29,12 +29,14 @@ public final class RunningServer {
         UNKNOWN
     }
 
-    private static final RunningServer NONE = new RunningServer(Set.of(), Owner.OTHER);
+    private static final RunningServer NONE = new RunningServer(0, Set.of(), Owner.OTHER);
 
+    private final long pid;
     private final Set<Integer> ports;
     private final Owner ownerOfOtherPorts;
 
-    private RunningServer(Set<Integer> ports, Owner ownerOfOtherPorts) {
+    private RunningServer(long pid, Set<Integer> ports, Owner ownerOfOtherPorts) {
+        this.pid = pid;
         this.ports = ports;
         this.ownerOfOtherPorts = ownerOfOtherPorts;
     }
@@ -51,10 +53,10 @@ public final class RunningServer {
             Set<String> open = openFiles(process);
             // The file outlives the server, and another process may have its pid by now.
             return open.contains(lock.toRealPath().toString())
-                    ? new RunningServer(listeningPorts(process, open), Owner.OTHER)
+                    ? new RunningServer(pid, listeningPorts(process, open), Owner.OTHER)
                     : NONE;
         } catch (IOException notPermittedOrNotLinux) {
-            return new RunningServer(Set.of(), Owner.UNKNOWN);
+            return new RunningServer(pid, Set.of(), Owner.UNKNOWN);
         }
     }
 
@@ -69,8 +71,27 @@ public final class RunningServer {
 
     /** False if no server uses the directory, or if this user may not find out. */
     public static boolean isUsing(Path dataDir) {
-        RunningServer server = of(dataDir);
-        return server != NONE && server.ownerOfOtherPorts != Owner.UNKNOWN;
+        return of(dataDir).isConfirmed();
+    }
+
+    /** Whether the process is known to have the directory open. */
+    boolean isConfirmed() {
+        return this != NONE && ownerOfOtherPorts != Owner.UNKNOWN;
+    }
+
+    long pid() {
+        return pid;
+    }
+
+    /** Whether a signal or a debugger has stopped the server's process. */
+    boolean isSuspended() {
+        try {
+            return isConfirmed()
+                    && Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
+                            .anyMatch(line -> line.matches("State:\\s+[Tt] .*"));
+        } catch (IOException exitedMeanwhile) {
+            return false;
+        }
     }
 
     /** The TCP ports that a process listens on. Fails unless this is Linux and the process may be inspected. */

@@ -176,6 +176,40 @@ class DoctorTest {
         }
     }
 
+    @Test
+    void aServerWhoseMainThreadIsBlockedIsAnError() throws Exception {
+        try (LockstepServer server = start("data")) {
+            assertSays(server.onLoop(this::examine), "FAIL +role .* is running, but has not answered on port " + port + " .*");
+            assertFalse(healthy);
+        }
+    }
+
+    @Test
+    void aPortThatWasEditedSinceTheStartIsOnlyAWarning() throws Exception {
+        try (LockstepServer server = start("data")) {
+            port = FreePorts.next();
+            assertSays(examine(), "warn +role .* is running, but does not listen on port " + port + "\\..*");
+            assertTrue(healthy, "the server on port " + server.clientPort() + " can be restarted");
+        }
+    }
+
+    @Test
+    void anAddressOfAnotherMachineIsNotBlamedOnAProcess() throws IOException {
+        assertSays(examine("admin.enableServer=true", "admin.serverAddress=192.0.2.1"),
+                "FAIL +ports +admin.serverPort: 192.0.2.1 is not an address of this machine; correct the address.*");
+    }
+
+    @Test
+    void dataOfAnotherHistoryIsReportedInBothDirectories() throws IOException {
+        try (DataDirectory data = DataDirectory.open(directory.resolve("data"), directory.resolve("log"), StorageOptions.DEFAULT)) {
+            data.replaceHistory(StorageOptions.DEFAULT);
+        }
+        String text = examine("dataLogDir=" + directory.resolve("log"));
+        assertSays(text, "warn +data .*/data/other-history-.* may have writes that the ensemble lacks.*");
+        assertSays(text, "warn +data .*/log/other-history-.*");
+        assertTrue(healthy, text);
+    }
+
     private LockstepServer start(String dataDir) throws Exception {
         return LockstepServer.start(TestServer.config(directory.resolve(dataDir), "clientPort", Integer.toString(port)));
     }

@@ -86,7 +86,8 @@ public final class LocalStatus {
                 .isPresent();
         if (running) {
             System.err.println("The server is running, but does not answer on port " + address.port()
-                    + ". It may be loading its data or waiting to take over from ZooKeeper; see its log.");
+                    + ". It may be loading its data, waiting to take over from ZooKeeper, or frozen; see its log,"
+                    + " and run lockstep doctor.");
         }
     }
 

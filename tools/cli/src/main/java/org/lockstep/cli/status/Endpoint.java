@@ -12,6 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.cli.connect.Connector;
 import org.lockstep.server.config.ConfigException;
+import org.lockstep.wire.Dialer;
 
 /**
  * A port of a server: its client port, unless the name says otherwise.
@@ -22,6 +23,7 @@ import org.lockstep.server.config.ConfigException;
 record Endpoint(String host, int port, boolean tls) {
     private static final int TIMEOUT_MILLIS = 3_000;
     private static final int HALF_CLOSE_MILLIS = 1_000;
+    private static final int RECONNECT_MILLIS = 1_000;
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
     private static final int PORT_MAX = 65_535;
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
@@ -70,6 +72,16 @@ record Endpoint(String host, int port, boolean tls) {
         Socket socket = connector.connect(socketAddress(), tls, TIMEOUT_MILLIS);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         return socket;
+    }
+
+    /** The kernel accepts connections even for a frozen process, until the port's backlog is full. */
+    boolean acceptsConnections() {
+        try {
+            Dialer.PLAIN.connect(socketAddress(), RECONNECT_MILLIS).close();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Sends a four-letter word and returns the response. */

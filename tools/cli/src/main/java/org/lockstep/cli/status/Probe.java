@@ -1,6 +1,7 @@
 package org.lockstep.cli.status;
 
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Properties;
@@ -64,6 +65,9 @@ public final class Probe {
         } catch (Ports.WrongPortException e) {
             return new ServerStatus(endpoint, "").unchecked(IoErrors.reason(e));
         } catch (IOException e) {
+            if (e instanceof SocketTimeoutException && endpoint.acceptsConnections()) {
+                return ServerStatus.timedOutAt(endpoint);
+            }
             ServerStatus silent = new ServerStatus(endpoint, "");
             return Connector.isUnreachable(e)
                     ? silent

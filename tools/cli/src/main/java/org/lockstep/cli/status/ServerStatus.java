@@ -23,23 +23,38 @@ import org.lockstep.server.admin.RoleText;
  * @param endpoint null if its client address is not known
  * @param response to {@code srvr}; empty if there was none
  * @param doubt why the server may be running although there was no response; otherwise empty
+ * @param timedOut whether its port accepted the connection, but sent no response in time
  */
 @NullMarked
 record ServerStatus(
-        @Nullable Long id, boolean voter, @Nullable Endpoint endpoint, String response, String doubt) {
+        @Nullable Long id,
+        boolean voter,
+        @Nullable Endpoint endpoint,
+        String response,
+        String doubt,
+        boolean timedOut) {
+    private static final RoleReport NOT_ANSWERING = new RoleReport(
+            "not answering",
+            "its port accepts connections, but nothing answers",
+            "Its process may be frozen: run lockstep doctor on its host.",
+            false);
     private static final Pattern STANDBYS = Pattern.compile("; standby ([^;)]+)");
     private static final Pattern STANDBY = Pattern.compile("([0-9]{1,10}) ([a-z_]+)");
 
     ServerStatus(@Nullable Endpoint endpoint, String response) {
-        this(null, true, endpoint, response, "");
+        this(null, true, endpoint, response, "", false);
+    }
+
+    static ServerStatus timedOutAt(Endpoint endpoint) {
+        return new ServerStatus(null, true, endpoint, "", "", true);
     }
 
     ServerStatus as(long serverId, boolean votes) {
-        return new ServerStatus(serverId, votes, endpoint, response, doubt);
+        return new ServerStatus(serverId, votes, endpoint, response, doubt, timedOut);
     }
 
     ServerStatus unchecked(String reason) {
-        return new ServerStatus(id, voter, endpoint, response, reason);
+        return new ServerStatus(id, voter, endpoint, response, reason, timedOut);
     }
 
     /** The endpoint of a status that a probe has returned. */
@@ -64,6 +79,11 @@ record ServerStatus(
         return !doubt.isEmpty();
     }
 
+    /** A server that its peers still hear from is only unchecked: the fault may lie on the way to it. */
+    private boolean isHung() {
+        return timedOut && !isUnchecked();
+    }
+
     /** The text after {@code "name: "}; empty if there is no such line. */
     String field(String name) {
         return RoleText.field(response, name + ": ");
@@ -74,13 +94,13 @@ record ServerStatus(
         if (!mode.isEmpty()) {
             return mode;
         }
-        return responded() ? "not serving" : isUnchecked() ? "unchecked" : "down";
+        return responded() || isHung() ? "not serving" : isUnchecked() ? "unchecked" : "down";
     }
 
     /** The role, or the mode of a server that reports none. A role that normally serves must not hide an outage. */
     String shownRole() {
         return role().map(RoleReport::role)
-                .filter(role -> isServing() || role.equals("waiting") || role.equals("catching up"))
+                .filter(role -> isServing() || isHung() || role.equals("waiting") || role.equals("catching up"))
                 .orElse(mode());
     }
 
@@ -101,7 +121,7 @@ record ServerStatus(
     }
 
     Optional<RoleReport> role() {
-        return RoleText.parse(response);
+        return isHung() ? Optional.of(NOT_ANSWERING) : RoleText.parse(response);
     }
 
     boolean isStandalone() {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.cli.connect.Connector;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.server.admin.MissingFiles;
+import org.lockstep.server.admin.QuarantinedData;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.ServerIds;
 import org.lockstep.server.http.RestartAdvice;
@@ -156,12 +157,13 @@ public final class StatusReport {
         distinct("Settings differ").forEach(text -> lines.add("Settings differ: " + text + "."));
         standbys().forEach((id, reason) -> lines.add("Server " + id + " is on standby: " + describe(reason) + "."));
         for (ServerStatus server : servers) {
-            server.role()
-                    .filter(role -> !role.ready())
-                    .ifPresent(role ->
-                            lines.add(role.sentences("Server " + Objects.toString(server.id(), server.address()))));
+            String name = Objects.toString(server.id(), server.address());
+            server.role().filter(role -> !role.ready()).ifPresent(role -> lines.add(role.sentences("Server " + name)));
+            if (!server.field(QuarantinedData.FIELD).isEmpty()) {
+                lines.add("Server " + name + " has quarantined data that was damaged or differed from the ensemble's:"
+                        + " run lockstep doctor on its host.");
+            }
             if (!server.field("Clock").isEmpty()) {
-                String name = Objects.toString(server.id(), server.address());
                 lines.add("The clock of server " + name + " is " + server.field("Clock") + ": check NTP there.");
             }
         }
@@ -271,6 +273,9 @@ public final class StatusReport {
         String standby = id == null ? null : standbys().get(ServerIds.internal(id));
         if (!server.field("Clock").isEmpty()) {
             always += ", " + member("clock", server.field("Clock"));
+        }
+        if (!server.field(QuarantinedData.FIELD).isEmpty()) {
+            always += ", " + member("quarantined_directories", server.field(QuarantinedData.FIELD));
         }
         for (Map.Entry<String, String> field :
                 server.role().map(RoleText::fields).orElse(Map.of()).entrySet()) {
