@@ -1,0 +1,379 @@
+package org.lockstep.server.doctor;
+
+import static org.apache.zookeeper.CreateMode.EPHEMERAL_SEQUENTIAL;
+import static org.apache.zookeeper.CreateMode.PERSISTENT;
+import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZKUtil;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.clients.Await;
+import org.lockstep.compat.clients.Cleanup;
+import org.lockstep.compat.clients.InProcessServer;
+import org.lockstep.compat.clients.JavaClients;
+import org.lockstep.compat.clients.RawClient;
+import org.lockstep.compat.servers.EnsembleProcesses;
+import org.lockstep.compat.servers.LockstepProcess;
+import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.server.doctor.Runbook.Entry;
+import org.lockstep.wire.door.FreePorts;
+
+/** Causes the symptom of each runbook entry, and checks that the first command on the page names the cause. */
+@Tag("slow")
+class RunbookTest {
+    private static final int SESSION_MILLIS = 40_000;
+
+    /** A standalone process that chooses its own admin port, so the commands have to ask for it. */
+    private static ServerProcess shared;
+
+    @RegisterExtension
+    final Cleanup cleanup = new Cleanup();
+
+    @TempDir
+    Path directory;
+
+    private List<String> commands;
+
+    @BeforeAll
+    static void startSharedServer(@TempDir Path home) throws Exception {
+        shared = new LockstepProcess(new ServerOptions(home).adminPort(0).set("ephemeralBytes", "64k"));
+        shared.start();
+        Await.until(shared, () -> shared.word("admn").startsWith("http"));
+    }
+
+    @AfterAll
+    static void stopSharedServer() {
+        shared.close();
+    }
+
+    @BeforeEach
+    void readEntry(TestInfo test) throws IOException {
+        commands = Runbook.commands()
+                .get(test.getTestMethod()
+                        .orElseThrow()
+                        .getAnnotation(Entry.class)
+                        .value());
+    }
+
+    @Entry("Writes fail or hang")
+    void twoOfThreeVotersAreDown() throws Exception {
+        EnsembleProcesses ensemble = ensemble().start();
+        ensemble.server(1).stop();
+        ensemble.server(2).stop();
+
+        firstCommand(ensemble.server(0))
+                .sees("\n2 .* down", "\n3 .* down", "servers \\[2, 3] cannot be reached", "writes have stopped");
+    }
+
+    @Entry("Writes are slow")
+    void oneClientKeepsWriting() throws Exception {
+        ZooKeeper writer = client(shared);
+        create(writer, "/hot");
+        keepWriting(writer, "/hot");
+
+        firstCommand(shared).sees("busiest znodes.*\n +[0-9.]+ +/hot", "sessions.*\n.*" + session(writer));
+    }
+
+    @Entry("Sessions expire")
+    void aClientFallsSilent() throws Exception {
+        RawClient silent = cleanup.closeLater(RawClient.withSession(shared.port(), 4000));
+
+        firstCommand(shared)
+                .with("ID", "0x" + Long.toHexString(silent.sessionId()))
+                .sees("no contact for 4000 ms; its last address was .*127.0.0.1");
+    }
+
+    @Entry("A lock is stuck")
+    void theHolderHangsButStaysConnected() throws Exception {
+        ZooKeeper holder = client(shared);
+        create(holder, "/locks", "/locks/a");
+        holder.create("/locks/a/holder-", null, OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
+        client(shared).create("/locks/a/waiter-", null, OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
+
+        firstCommand(shared).sees("holder-0000000000, waiter-0000000001");
+        new Operator(shared, commands.get(1))
+                .with("NAME", "holder-0000000000")
+                .sees("ephemeralOwner = " + session(holder));
+    }
+
+    @Entry("A disk is full")
+    void lessThanTheReserveIsFree() throws Exception {
+        long reserveBytes = 2 * Files.getFileStore(directory).getUsableSpace();
+        ServerProcess server = embedded(options -> options.set("diskReserveBytes", Long.toString(reserveBytes)))
+                .start();
+
+        firstCommand(server).sees("A disk is nearly full: writes that add data are refused");
+        ZooKeeper client = client(server);
+        assertThrows(KeeperException.SystemErrorException.class, () -> create(client, "/more"));
+    }
+
+    @Entry("A server does not return")
+    void aServerHasAnotherHostsMyid() throws Exception {
+        // The server's own address is only bound, never dialed.
+        ServerProcess server = embedded(options -> options.serverId(2)
+                .set("server.1", "127.0.0.1:" + FreePorts.next() + ":1")
+                .set("server.2", "192.0.2.1:2888:3888"));
+        assertThrows(IOException.class, server::start);
+
+        firstCommand(server)
+                .sees("FAIL .*192.0.2.1 is not an address of this machine; correct .*myid if this is not server 2");
+    }
+
+    @Entry("A server runs but does not answer")
+    void aProcessIsFrozen() throws Exception {
+        EnsembleProcesses ensemble = ensemble();
+        ensemble.options().get(2).launcher(null);
+        ServerProcess frozen = ensemble.start().server(2);
+        frozen.freeze();
+
+        firstCommand(frozen).sees("FAIL +role .* is suspended .* kill -CONT " + frozen.pid(), "1 error,");
+        new Operator(frozen, "lockstep status -o roles")
+                .sees(
+                        "\n3 .* not answering",
+                        "Server 3 .* accepts connections, .* lockstep doctor",
+                        "2 of 3 voters are serving:");
+
+        new Operator(frozen, commands.get(1)).with("PID", frozen.pid()).run();
+        firstCommand(frozen).sees("ok +role");
+    }
+
+    @Entry("Connections are refused")
+    void aClientLeaksConnections() throws Exception {
+        ServerProcess server =
+                embedded(options -> options.set("maxClientCnxns", "60")).start();
+        assertThrows(IOException.class, () -> {
+            for (int i = 0; i <= 60; i++) {
+                cleanup.closeLater(RawClient.withSession(server.port(), SESSION_MILLIS));
+            }
+        });
+
+        firstCommand(server)
+                .with("ADDRESS", "127.0.0.1")
+                .sees("maxClientCnxns=60 connections from that address are open");
+    }
+
+    @Entry("Memory is running out")
+    void clientsLeakEphemerals() throws Exception {
+        for (ZooKeeper leaker : List.of(client(shared), client(shared))) {
+            assertThrows(KeeperException.BadArgumentsException.class, () -> {
+                for (int i = 0; i < 1000; i++) {
+                    leaker.create("/" + "x".repeat(500), null, OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
+                }
+            });
+        }
+
+        String output = firstCommand(shared)
+                .with("HOST:8080", shared.host() + ":" + shared.word("admn").split(" ")[1])
+                .run();
+        assertTrue(
+                metric(output, "memory_ephemerals_bytes") > 0.9 * metric(output, "memory_ephemerals_limit_bytes"),
+                output);
+        assertTrue(metric(output, "memory_watches_bytes") < 0.1 * metric(output, "memory_watches_limit_bytes"), output);
+    }
+
+    @Entry("Znodes were deleted")
+    void aClientDeletesTheWrongSubtree() throws Exception {
+        ZooKeeper client = client(shared);
+        create(client, "/app", "/app/a", "/app/b");
+        new Operator(shared, "lockstep backup --server HOST:2181 --to DIR")
+                .with("DIR", directory)
+                .sees("Saved");
+        ZKUtil.deleteRecursive(client, "/app");
+
+        firstCommand(shared).with("PATH", "/app").sees("deleted +session " + session(client) + " +/app\n");
+    }
+
+    @Entry("Data is damaged or lost")
+    void dataFilesAreOverwritten() throws Exception {
+        EnsembleProcesses ensemble = ensemble();
+        ensemble.options()
+                .forEach(options -> options.set("checkpointMillis", "50").set("logKeptBytes", "64k"));
+        ServerProcess damaged = ensemble.start().server(2);
+        RawClient.create(damaged, "/kept", new byte[1]);
+        damaged.stop();
+        overwrite(damaged.dataDir().resolve("lockstep-3"), "{log.mdb,state.*}");
+        writeUntilTheLogIsTrimmed(ensemble.server(0));
+        writeUntilTheLogIsTrimmed(ensemble.server(1));
+        damaged.start();
+
+        firstCommand(damaged).sees("warn +data .* found its data damaged, .*/damaged-[0-9]+", "ok +role");
+        new Operator(ensemble.server(0), "lockstep status").sees("Server 3 has quarantined data", "3 of 3 voters");
+        new Operator(ensemble.server(0), "lockstep status -o json").sees("\"id\": 3, .*\"quarantined_directories\": 1");
+        assertEquals(1, client(damaged).getData("/kept", false, null).length);
+        String[] aroundCopy = damaged.log().split("Now using the state copied from another server", 2);
+        assertEquals(2, aroundCopy.length, damaged.log());
+        assertTrue(aroundCopy[0].contains("This data directory is empty"), aroundCopy[0]);
+        assertFalse(aroundCopy[1].contains("directory is empty"), aroundCopy[1]);
+    }
+
+    @Entry("Files were deleted")
+    void aCleanupJobDeletesTheLog() throws Exception {
+        ServerProcess server = embedded(options -> {}).start();
+        Files.delete(server.dataDir().resolve("lockstep-3/log.mdb"));
+
+        firstCommand(server).sees("log.mdb.* Stop any cleanup job");
+    }
+
+    @Entry("Writes are not fsynced")
+    void forceSyncWasKeptFromZooKeeper() throws Exception {
+        ServerProcess server =
+                embedded(options -> options.set("forceSync", "no")).start();
+        assertEquals("1", server.mntr().get("zk_unsafe_fsync_policy"));
+
+        firstCommand(server).sees("warn .*no-sync: a power loss can lose acknowledged writes", "forceSync");
+    }
+
+    @Entry("A server list is not in force")
+    void onlyOneVoterHasTheEditedList() throws Exception {
+        EnsembleProcesses ensemble = ensemble().start();
+        ensemble.server(2).stop();
+        ensemble.options().get(2).set("server.4", "127.0.0.1:" + FreePorts.next() + ":1:observer");
+        ensemble.server(2).start();
+
+        firstCommand(ensemble.server(0)).sees("is not in force: 1 of the voters .* Restart ");
+    }
+
+    @Entry("A clock is wrong")
+    void oneClockIsAnHourAhead() throws Exception {
+        EnsembleProcesses ensemble = ensemble();
+        ensemble.options()
+                .get(2)
+                .launcher(null)
+                .environment(Map.of(
+                        "LD_PRELOAD", "/usr/$LIB/faketime/libfaketimeMT.so.1",
+                        "FAKETIME", "+1h",
+                        "FAKETIME_DONT_FAKE_MONOTONIC", "1",
+                        "FAKETIME_FORCE_MONOTONIC_FIX", "0",
+                        "NO_FAKE_STAT", "1"));
+
+        firstCommand(ensemble.start().server(0)).sees("The clock of server 3 is 3[56][0-9.]+ s ahead");
+    }
+
+    @Entry("A certificate expires")
+    void theServersCertificateEndsTomorrow() throws Exception {
+        X509Bundle key = new CertificateBuilder()
+                .subject("CN=zk1")
+                .ecp256()
+                .setIsCertificateAuthority(true)
+                .notBefore(Instant.now().minus(Duration.ofDays(365)))
+                .notAfter(Instant.now().plus(Duration.ofDays(1)))
+                .buildSelfSigned();
+        Path file = Files.writeString(directory.resolve("key.pem"), key.getPrivateKeyPEM() + key.getCertificatePEM());
+        ServerProcess server = embedded(options -> options.set("client.portUnification", "true")
+                        .set("ssl.clientAuth", "none")
+                        .set("ssl.keyStore.location", file.toString()))
+                .start();
+
+        firstCommand(server)
+                .sees(
+                        "CN=zk1 in .*key.pem expires at "
+                                + key.getCertificate().getNotAfter().toInstant(),
+                        "0 errors");
+    }
+
+    private Operator firstCommand(ServerProcess server) {
+        return new Operator(server, commands.get(0));
+    }
+
+    private ServerProcess embedded(Consumer<ServerOptions> settings) {
+        ServerOptions options = InProcessServer.embed(new ServerOptions(directory));
+        settings.accept(options);
+        return cleanup.closeLater(new LockstepProcess(options));
+    }
+
+    /** Three embedded voters. Their client ports differ, so the server lines name them. */
+    private EnsembleProcesses ensemble() throws IOException {
+        EnsembleProcesses ensemble = cleanup.closeLater(new EnsembleProcesses(3, directory, InProcessServer::embed));
+        for (ServerOptions options : ensemble.options()) {
+            options.set("4lw.commands.whitelist", "mntr");
+            for (int i = 0; i < ensemble.size(); i++) {
+                String key = "server." + (i + 1);
+                options.set(
+                        key,
+                        options.config().getProperty(key) + ";"
+                                + ensemble.server(i).connectString());
+            }
+        }
+        return ensemble;
+    }
+
+    private ZooKeeper client(ServerProcess server) throws Exception {
+        return cleanup.closeLater(JavaClients.connect(server.connectString(), SESSION_MILLIS));
+    }
+
+    private static String session(ZooKeeper client) {
+        return "0x" + Long.toHexString(client.getSessionId());
+    }
+
+    private static void create(ZooKeeper client, String... paths) throws Exception {
+        for (String path : paths) {
+            client.create(path, null, OPEN_ACL_UNSAFE, PERSISTENT);
+        }
+    }
+
+    /** Ends when the client is closed. */
+    private static void keepWriting(ZooKeeper client, String path) {
+        client.setData(
+                path,
+                new byte[1000],
+                -1,
+                (code, written, context, stat) -> {
+                    if (code == KeeperException.Code.OK.intValue()) {
+                        keepWriting(client, path);
+                    }
+                },
+                null);
+    }
+
+    /** An empty server must then copy the state, as in any ensemble that has run for a while. */
+    private void writeUntilTheLogIsTrimmed(ServerProcess server) throws Exception {
+        ZooKeeper writer = client(server);
+        Await.until(server, () -> {
+            writer.setData("/", new byte[100_000], -1);
+            return Long.parseLong(server.mntr().get("zk_cnt_state_checkpoint_us")) >= 20;
+        });
+    }
+
+    private static void overwrite(Path parent, String glob) throws IOException {
+        byte[] noise = new byte[64 << 10];
+        new Random(1).nextBytes(noise);
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(parent, glob)) {
+            for (Path file : files) {
+                Files.write(file, noise, StandardOpenOption.WRITE);
+            }
+        }
+    }
+
+    private static long metric(String output, String name) {
+        Matcher value = Pattern.compile("\"" + name + "\" *: *([0-9]+)").matcher(output);
+        assertTrue(value.find(), name + " is not in " + output);
+        return Long.parseLong(value.group(1));
+    }
+}
