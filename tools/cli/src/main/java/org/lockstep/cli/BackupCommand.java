@@ -1,14 +1,18 @@
 package org.lockstep.cli;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.backup.ContinuousBackup;
 import org.lockstep.backup.KeptOrder;
+import org.lockstep.backup.RotatingBackup;
 import org.lockstep.backup.SnapshotBackup;
 import org.lockstep.backup.SnapshotSource;
 import org.lockstep.backup.TargetException;
@@ -72,11 +76,22 @@ final class BackupCommand extends Tool {
                     "Save DIR/state.ZXID and then every later transaction, until stopped. This allows point-in-time recovery.")
     private boolean follow;
 
+    @Option(names = "--rotate", paramLabel = "DURATION",
+            description = "With --follow: start a new backup this often, such as 30m, 24h or 7d. Also resume after a restart, and retry after failures.")
+    private @Nullable String rotate;
+
+    @Option(names = "--keep", paramLabel = "N", description = "With --rotate: keep N backups, and delete older ones once the newest is verified.")
+    private @Nullable Integer keep;
+
+    @Option(names = "--metrics", paramLabel = "HOST:PORT", description = "With --rotate: serve the newest restorable time to Prometheus, such as on 0.0.0.0:7001.")
+    private @Nullable String metrics;
+
     @Override
     int run() throws InterruptedException {
         Path zooCfg = Target.defaultFile();
         List<String> addresses = ServerOption.split(server.value().orElseGet(() -> defaultServer(zooCfg)));
         validate(addresses);
+validateRotation();
         String user = optionalUser(credentials);
         Connector connector = connector(zooCfg);
         List<AdminAddress> admins = addresses.stream()
@@ -86,6 +101,10 @@ final class BackupCommand extends Tool {
                 .map(admin -> new SnapshotSource(admin.toString(), admin, user, Duration.ofSeconds(timeoutSeconds)))
                 .toList();
         try {
+            if (rotate != null && keep != null) {
+                runRotation(new RotatingBackup(servers, rate * MEGABYTE, period(rotate), keep, err()::println));
+                return 0;
+            }
             if (follow) {
                 new ContinuousBackup(servers, Path.of(to), rate * MEGABYTE, err()::println).run(() -> false);
                 return 0;
@@ -108,6 +127,42 @@ final class BackupCommand extends Tool {
         } catch (IOException e) {
             AdminAddress last = admins.get(admins.size() - 1);
             throw new CommandFailure(REFUSED, "cannot back up " + String.join(",", addresses) + ": " + last.explain(e));
+        }
+    }
+
+    private void runRotation(RotatingBackup backup) throws IOException, InterruptedException {
+        BackupMetrics endpoint = metrics == null ? null : serveMetrics(metrics, backup);
+        try (endpoint) {
+            backup.run(Path.of(to));
+        }
+    }
+
+    private BackupMetrics serveMetrics(String address, RotatingBackup backup) {
+        URI url = AdminUrl.parse(address, "").filter(parsed -> parsed.getPort() > 0 && !address.contains("/"))
+                .orElseThrow(() -> usageError("Invalid --metrics '" + address + "'; expected HOST:PORT, such as 0.0.0.0:7001."));
+        try {
+            return new BackupMetrics(new InetSocketAddress(url.getHost(), url.getPort()), backup::restorableMillis);
+        } catch (IOException e) {
+            throw new CommandFailure(REFUSED, "cannot listen on " + address + ": " + CommandFailure.reason(e) + "; give --metrics another address");
+        }
+    }
+
+    private Duration period(String text) {
+        if (!text.matches("[1-9][0-9]{0,8}[smhd]")) {
+            throw usageError("Invalid --rotate '" + text + "'; expected a duration such as 30s, 15m, 24h or 7d.");
+        }
+        return Duration.parse((text.endsWith("d") ? "P" : "PT") + text);
+    }
+
+    private void validateRotation() {
+        if (rotate == null && (keep != null || metrics != null)) {
+            throw usageError("--keep and --metrics work only with --rotate.");
+        }
+        if (rotate != null && (!follow || keep == null)) {
+            throw usageError("--rotate needs --follow and --keep N.");
+        }
+        if (keep != null && keep < 1) {
+            throw usageError("--keep must be at least 1.");
         }
     }
 

@@ -5,13 +5,22 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.backup.Restore;
+import org.lockstep.backup.Undelete;
 import org.lockstep.backup.Verification;
 import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.connect.ZooKeeperClientTls;
@@ -33,23 +42,26 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         header = "Restore a backup, or one subtree of it.",
         customSynopsis = {
-            "${COMMAND-FULL-NAME} [OPTIONS] FILE DATADIR",
-            "       ${COMMAND-FULL-NAME} [OPTIONS] --subtree PATH --server HOST:PORT FILE",
-            "       ${COMMAND-FULL-NAME} --verify FILE|DIR"
+            "${COMMAND-FULL-NAME} [OPTIONS] BACKUP DATADIR",
+            "       ${COMMAND-FULL-NAME} [OPTIONS] --subtree PATH --server HOST:PORT BACKUP",
+"       ${COMMAND-FULL-NAME} [OPTIONS] --undelete PATH --server HOST:PORT BACKUP",
+            "       ${COMMAND-FULL-NAME} --verify BACKUP"
         },
         description =
-                "The first form creates a data directory; for an ensemble, give each server a copy. The second form writes to a running ensemble. The third only checks backups.",
+                "The first form creates a data directory; for an ensemble, give each server a copy. The next two write to a running ensemble. The last only checks backups.",
         exitCodeList = {
             "0:Success. With --verify: everything is intact.",
             "1:The restore was refused, or --verify could not run.",
             "2:Invalid arguments.",
             "17:A part of the backup is missing, damaged or unreadable."
         },
-        footer = {"With --subtree, give a password if the ACLs require one. See docs/backup.md.", Tool.TLS_HELP})
+        footer = {"With --server, give a password if the ACLs require one. See docs/backup.md.", Tool.TLS_HELP})
 final class RestoreCommand extends Tool {
     private static final int REFUSED = 1;
+    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().parseCaseInsensitive()
+            .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME).appendPattern("[XXX][X]").toFormatter(Locale.ROOT).withResolverStyle(ResolverStyle.STRICT);
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "A backup: snapshot.ZXID or state.ZXID.")
+    @Parameters(index = "0", paramLabel = "BACKUP", description = "A backup directory, or one snapshot.ZXID or state.ZXID.")
     private Path file;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "DATADIR", description = "The data directory to create.")
@@ -61,15 +73,21 @@ final class RestoreCommand extends Tool {
             description = "Make the znodes at and below PATH match the backup.")
     private @Nullable String subtree;
 
+    @Option(names = "--undelete", paramLabel = "PATH", description = "Restore PATH as it was just before its deletion began. Needs a --follow backup.")
+    private @Nullable String undelete;
+
+    @Option(names = "--deletion", paramLabel = "ZXID", description = "With --undelete: which of the listed deletions to undo.")
+    private @Nullable String deletion;
+
     @Mixin
-    private ServerOption server = ServerOption.optional("With --subtree: client ports, as in a connect string.");
+    private ServerOption server = ServerOption.optional("The client ports to write to, as in a connect string.");
 
     @Mixin
     private Credentials credentials;
 
     @Option(
             names = "--dry-run",
-            description = "With --subtree: only list the differences (+ missing, ~ changed, - not in the backup).")
+            description = "With --server: only list the differences (+ missing, ~ changed, - not in the backup).")
     private boolean dryRun;
 
     @Option(names = "--delete", description = "With --subtree: delete znodes that are not in the backup.")
@@ -77,7 +95,7 @@ final class RestoreCommand extends Tool {
 
     @Option(
             names = "--verify",
-            description = "Restore nothing. Read FILE, or every backup in DIR, and print what can be restored.")
+            description = "Restore nothing. Read every backup, and print what can be restored.")
     private boolean verify;
 
     private final Progress progress = Progress.ofTerminal();
@@ -87,12 +105,10 @@ final class RestoreCommand extends Tool {
             names = "--to-time",
             paramLabel = "TIME",
             description =
-                    "Restore a --follow backup as of this local time, such as 2026-02-28T13:45:00. Append Z for UTC.")
+                    "Restore a --follow backup as of this time, such as 2026-02-28T13:45:00. It is local, unless Z or an offset such as +01:00 follows.")
     void toTime(String time) {
         try {
-            Instant instant = time.endsWith("Z")
-                    ? Instant.parse(time)
-                    : LocalDateTime.parse(time).atZone(ZoneId.systemDefault()).toInstant();
+Instant instant = parseTime(time);
             if (instant.isBefore(Instant.EPOCH)) {
                 throw usageError("--to-time must not be before 1970.");
             }
@@ -107,23 +123,37 @@ final class RestoreCommand extends Tool {
             paramLabel = "ZXID",
             description = "Restore a --follow backup up to this transaction, such as 0x100000a2f.")
     void toZxid(String zxid) {
+        point = new Restore.Point(parseZxid("--to-zxid", zxid), Long.MAX_VALUE);
+    }
+
+    /** Also takes the audit log's form, with a space before the time and a comma before the milliseconds. */
+    static Instant parseTime(String text) {
+        TemporalAccessor time = TIME.parse(text.strip().replace(' ', 'T').replace(',', '.'));
+        return time.isSupported(ChronoField.OFFSET_SECONDS) ? Instant.from(time) : LocalDateTime.from(time).atZone(ZoneId.systemDefault()).toInstant();
+    }
+
+    private long parseZxid(String option, String zxid) {
         if (!zxid.matches("0x[0-7]?[0-9a-fA-F]{1,15}")) {
-            throw usageError("Invalid --to-zxid '" + zxid + "'; expected a hexadecimal zxid such as 0x100000a2f.");
+            throw usageError("Invalid " + option + " '" + zxid + "'; expected a hexadecimal zxid such as 0x100000a2f.");
         }
-        point = new Restore.Point(Long.decode(zxid), Long.MAX_VALUE);
+        return Long.decode(zxid);
     }
 
     @Override
     int run() throws InterruptedException {
+        refuseConflicts();
         if (verify) {
             return verify();
         }
-        Restore restore = new Restore(file, point, progress, this::warn);
         try {
-            if (subtree == null) {
-                toDirectory(restore);
+            if (undelete != null) {
+                Long chosen = deletion == null ? null : parseZxid("--deletion", deletion);
+                new Undelete(file, undelete, progress, this::print, this::remark).run(target("--undelete", undelete), chosen, dryRun);
+            } else if (subtree != null) {
+                Restore.Target target = target("--subtree", subtree);
+                restore().toServer(target, subtree, dryRun, delete, this::print);
             } else {
-                toServer(restore, subtree);
+                toDirectory();
             }
             return 0;
         } catch (ZooKeeperDataException | DataDirectoryException e) {
@@ -131,6 +161,33 @@ final class RestoreCommand extends Tool {
         } catch (IOException e) {
             throw new CommandFailure(FAILED, "cannot restore " + file + ": " + CommandFailure.reason(e));
         }
+    }
+
+    private void refuseConflicts() {
+        requireAtMostOne("--to-time", "--to-zxid", "--undelete");
+        requireAtMostOne("--subtree", "--undelete");
+        requireAtMostOne("--delete", "--undelete");
+        requireAtMostOne("--verify", "--undelete");
+        requireAtMostOne("--deletion");
+        if (deletion != null && undelete == null) {
+            throw usageError("--deletion works only with --undelete.");
+        }
+    }
+
+    private void requireAtMostOne(String... options) {
+        List<String> given = Stream.of(options).filter(spec.commandLine().getParseResult()::hasMatchedOption).toList();
+        if (given.size() > 1) {
+            throw usageError(String.join(" and ", given) + " conflict; give only one of them.");
+        }
+        for (String option : given) {
+            if (Set.copyOf(spec.findOption(option).originalStringValues()).size() > 1) {
+                throw usageError(option + " has conflicting values; give it only once.");
+            }
+        }
+    }
+
+    private Restore restore() throws IOException {
+        return Restore.from(file, point, progress, this::remark);
     }
 
     private int verify() {
@@ -153,28 +210,28 @@ final class RestoreCommand extends Tool {
         }
     }
 
-    private void toDirectory(Restore restore) throws IOException {
+    private void toDirectory() throws IOException {
         if (server.value().isPresent() || dryRun || delete) {
-            throw usageError("--server, --dry-run and --delete work only with --subtree.");
+            throw usageError("Without --undelete, the options --server, --dry-run and --delete work only with --subtree.");
         }
         if (dataDir == null) {
             throw usageError("Missing DATADIR, or --subtree and --server.");
         }
-        SnapshotCheck contents = restore.toDirectory(dataDir);
+        SnapshotCheck contents = restore().toDirectory(dataDir);
         out().println("Restored " + BackupCommand.describe(contents) + ", in " + dataDir
                 + ". Start a server with that dataDir to serve them.");
     }
 
-    private void toServer(Restore restore, String path) throws IOException, InterruptedException {
+    private Restore.Target target(String option, String path) throws IOException, InterruptedException {
         if (dataDir != null) {
-            throw usageError("Unexpected argument '" + dataDir + "': --subtree takes no DATADIR.");
+            throw usageError("Unexpected argument '" + dataDir + "': " + option + " takes no DATADIR.");
         }
         String connectString = server.value().orElse("");
         if (connectString.isEmpty()) {
-            throw usageError("--subtree needs --server HOST:PORT.");
+            throw usageError(option + " needs --server HOST:PORT.");
         }
         if (!Paths.isValid(path)) {
-            throw usageError("Invalid --subtree '" + path + "'; expected a znode path such as /app.");
+            throw usageError("Invalid " + option + " '" + path + "'; expected a znode path such as /app.");
         }
         Connector connector = connector(Target.defaultFile());
         server.refuseAdminPorts(connector, REFUSED);
@@ -185,8 +242,13 @@ final class RestoreCommand extends Tool {
         } catch (ToolTls.Failure e) {
             throw new CommandFailure(REFUSED, e);
         }
-        restore.toServer(new Restore.Target(connectString, user, properties), path, dryRun, delete, this::print);
-    }
+return new Restore.Target(connectString, user, properties);
+}
+
+private void remark(String line) {
+progress.erase();
+warn(line);
+}
 
     private void print(String line) {
         progress.erase();

@@ -144,6 +144,19 @@ class LockstepTest {
             restore DIR/f --subtree /a             | 2 | --subtree needs --server HOST:PORT.
             restore DIR/f DIR/d --to-time noon     | 2 | expected a time such as 2026-02-28T13:45:00.
             restore DIR/f DIR/d --to-zxid 12       | 2 | expected a hexadecimal zxid such as 0x100000a2f.
+            restore DIR DIR/d --to-zxid 0x1 --to-time 2026-02-28T13:45Z | 2 | --to-time and --to-zxid conflict; give only one of them.
+            restore DIR DIR/d --to-zxid 0x1 --to-zxid 0x2 | 2 | --to-zxid has conflicting values; give it only once.
+            restore DIR --undelete /a --to-zxid 0x1 | 2 | --to-zxid and --undelete conflict; give only one of them.
+            restore DIR --undelete /a --subtree /a | 2 | --subtree and --undelete conflict; give only one of them.
+            restore DIR --undelete /a --delete     | 2 | --delete and --undelete conflict; give only one of them.
+            restore DIR --undelete /a --verify     | 2 | --verify and --undelete conflict; give only one of them.
+            restore DIR --undelete /a              | 2 | --undelete needs --server HOST:PORT.
+            restore DIR DIR/d --deletion 0x1       | 2 | --deletion works only with --undelete.
+            backup --to DIR --follow --keep 2      | 2 | work only with --rotate.
+            backup --to DIR --rotate 1h --keep 2   | 2 | --rotate needs --follow and --keep N.
+            backup --to DIR --follow --rotate 1h --keep 0 | 2 | --keep must be at least 1.
+            backup --to DIR --follow --rotate 24 --keep 2 | 2 | expected a duration such as 30s, 15m, 24h or 7d.
+            backup --to DIR --follow --rotate 7d --keep 2 --metrics 7001 | 2 | expected HOST:PORT, such as 0.0.0.0:7001.
             import DIR --id -1                     | 2 | --id -1 is not a valid server id.
             members remove --to 127.0.0.1:1        | 2 | remove needs at least one server id.
             members list --config DIR              | 2 | Name the ensemble with --server HOST:PORT.

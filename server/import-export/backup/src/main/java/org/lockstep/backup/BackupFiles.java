@@ -2,6 +2,7 @@ package org.lockstep.backup;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -51,7 +52,16 @@ final class BackupFiles {
         }
     }
 
-    private static long zxidOf(Path file) {
+    static String noneIn(Path directory) {
+        return directory + " contains no backup: no file is named snapshot.ZXID or state.ZXID";
+    }
+
+    /** Whether a rotation has deleted this backup since it was listed. */
+    static boolean isGone(Path file) {
+        return Files.notExists(file, LinkOption.NOFOLLOW_LINKS) && Files.notExists(orderOf(file));
+    }
+
+    static long zxidOf(Path file) {
         Matcher name = NAME.matcher(nameOf(file));
         return name.matches() ? Long.parseUnsignedLong(name.group(1), 16) : 0;
     }

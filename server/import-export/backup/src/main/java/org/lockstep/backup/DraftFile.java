@@ -23,9 +23,13 @@ final class DraftFile extends OutputStream {
     private final FileChannel channel;
 
     DraftFile(Path directory) throws IOException {
+this(directory, "backup");
+}
+
+DraftFile(Path directory, String prefix) throws IOException {
         this.directory = directory;
         try {
-            path = Files.createTempFile(directory, "backup", ".part");
+            path = Files.createTempFile(directory, prefix, ".part");
             channel = FileChannel.open(path, StandardOpenOption.WRITE);
         } catch (AccessDeniedException e) {
             throw e;

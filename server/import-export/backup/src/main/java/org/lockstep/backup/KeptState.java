@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -69,15 +70,7 @@ final class KeptState {
     static Head read(InputStream from, Consumer<Head> begun, Consumer<byte[]> chunks) throws IOException {
         CheckedInputStream checked = new CheckedInputStream(from, new CRC32C());
         DataInputStream in = new DataInputStream(checked);
-        long magic = in.readLong();
-        if (magic != MAGIC) {
-            String format = new String(ByteBuffer.allocate(Long.BYTES).putLong(magic).array(), StandardCharsets.US_ASCII);
-            throw new IOException(format.startsWith(FORMAT_PREFIX) ? "it " + unknownFormat(format, FORMAT_PREFIX + 1) : "not a state backup");
-        }
-        long timeMillis = in.readLong();
-        byte[] mark = new byte[MARK_BYTES];
-        in.readFully(mark);
-        Head head = new Head(timeMillis, Positions.ofMark(mark), options(in.readUnsignedByte()));
+        Head head = readHead(in);
         begun.accept(head);
         for (int length = in.readInt(); length != 0; length = in.readInt()) {
             if (length < 0 || length > CHUNK_BYTES_MAX) {
@@ -92,6 +85,25 @@ final class KeptState {
             throw new IOException("the state backup is damaged: checksum mismatch");
         }
         return head;
+    }
+
+    /** Reads only the head, and so does not check it against the checksum. */
+    static Head headOf(Path file) throws IOException {
+        try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
+            return readHead(in);
+        }
+    }
+
+    private static Head readHead(DataInputStream in) throws IOException {
+        long magic = in.readLong();
+        if (magic != MAGIC) {
+            String format = new String(ByteBuffer.allocate(Long.BYTES).putLong(magic).array(), StandardCharsets.US_ASCII);
+            throw new IOException(format.startsWith(FORMAT_PREFIX) ? "it " + unknownFormat(format, FORMAT_PREFIX + 1) : "not a state backup");
+        }
+        long timeMillis = in.readLong();
+        byte[] mark = new byte[MARK_BYTES];
+        in.readFully(mark);
+        return new Head(timeMillis, Positions.ofMark(mark), options(in.readUnsignedByte()));
     }
 
     static String unknownFormat(String found, String newest) {

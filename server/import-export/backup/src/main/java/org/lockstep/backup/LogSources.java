@@ -35,7 +35,7 @@ final class LogSources implements AutoCloseable {
 
     private final List<SnapshotSource> servers;
     private final Consumer<String> log;
-    private final String reader = "&reader=" + UUID.randomUUID();
+    private final UUID readerId;
     private final List<Thread> standbyThreads = new ArrayList<>();
     /** Each change is logged once. */
     private final Map<SnapshotSource, Health> health = new ConcurrentHashMap<>();
@@ -58,13 +58,35 @@ final class LogSources implements AutoCloseable {
     }
 
     LogSources(List<SnapshotSource> servers, Consumer<String> log) {
+this(servers, UUID.randomUUID(), log);
+}
+
+LogSources(List<SnapshotSource> servers, UUID readerId, Consumer<String> log) {
+this.readerId = readerId;
         this.servers = servers;
         this.log = log;
     }
 
     /** The query parameter by which the servers recognize this backup. */
     String reader() {
-        return reader;
+return "&reader=" + readerId;
+}
+
+UUID readerId() {
+return readerId;
+}
+
+int count() {
+return servers.size();
+}
+
+int indexOf(SnapshotSource server) {
+return servers.indexOf(server);
+}
+
+/** Stops asking the servers to keep their logs, until {@link #next} is called again. */
+void suspend() {
+position = null;
     }
 
     /** Server number {@code source} is sending a state that stands at {@code from}. */
@@ -165,7 +187,7 @@ final class LogSources implements AutoCloseable {
     private String parameters(Position after) {
         String ensemble = ensembleId;
         ViewIdentity view = newestView;
-        return "after=" + KeptOrder.text(after) + reader + (ensemble == null ? "" : "&ensemble=" + ensemble)
+        return "after=" + KeptOrder.text(after) + reader() + (ensemble == null ? "" : "&ensemble=" + ensemble)
                 + (view == null ? "" : "&view=" + view.text());
     }
 

@@ -115,6 +115,11 @@ final class OrderReader implements AutoCloseable {
                 + " has format version 1, which cannot show whether its end was cut off";
     }
 
+    /** Where the last segment that was returned ends. */
+long offset() {
+return offset;
+}
+
     /** As {@link OrderHeader#nextZxid}. */
     long nextZxid() {
         return header == null ? OrderHeader.NONE : header.nextZxid();

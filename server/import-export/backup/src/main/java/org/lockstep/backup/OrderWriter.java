@@ -27,6 +27,10 @@ final class OrderWriter implements AutoCloseable {
         return file;
     }
 
+long length() {
+return header.length();
+}
+
     void append(KeptOrder segment) throws TargetException {
         byte[] bytes = segment.encode();
         try {

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.lockstep.backup.Restore.Point;
 import org.lockstep.directory.DataDirectory;
@@ -24,6 +25,7 @@ import org.lockstep.replica.apply.DeadlyRequests;
 import org.lockstep.replica.apply.OfflineReplay;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.BatchReader;
+import org.lockstep.state.Command;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.store.StateFiles;
 import org.lockstep.store.StateStore;
@@ -44,7 +46,7 @@ import org.lockstep.zkfiles.io.WatchedInput;
 final class PastState {
     private static final int BUFFER_BYTES = 1 << 20;
     /** A write can be in a segment that was read this much later, because the backup's server may apply it after the others. */
-    private static final long APPLY_LAG_MILLIS = 10_000;
+    static final long APPLY_LAG_MILLIS = 10_000;
 
     private final Path state;
     private final Path order;
@@ -65,6 +67,9 @@ final class PastState {
     private Moment verified;
     private long batchMillis;
     private Path next;
+    private BiConsumer<PastState, Moment> onLoaded = (past, first) -> { };
+    private final Command request = new Command();
+    private int requestsRead;
 
     /** The state file itself is missing or damaged. */
     static final class UnusableException extends IOException {
@@ -118,7 +123,7 @@ final class PastState {
         PastState past = new PastState(state, Point.LATEST, progress);
         try {
             return past.replay(work, report -> {
-                try (StoredTree tree = new StoredTree(past.stored.snapshot(Long.MAX_VALUE))) {
+                try (StoredTree tree = past.tree()) {
                     progress.begin("reading znodes", tree.nodeCount());
                     tree.forEachNode((path, node) -> progress.add(1));
                     Verification.requireLowEpoch(tree.lastZxid());
@@ -130,6 +135,42 @@ final class PastState {
         } catch (UnusableException e) {
             return BackupReport.unusable(state, e.getMessage());
         }
+    }
+
+    /** Replays everything, and lets the caller inspect the state before and after that. */
+    static void observe(Path state, Path work, Progress progress, BiConsumer<PastState, Moment> before,
+            BiConsumer<PastState, BackupReport> after) throws IOException {
+        PastState past = new PastState(state, Point.LATEST, progress);
+        past.onLoaded = before;
+        past.replay(work, report -> {
+            after.accept(past, report);
+            return report;
+        });
+    }
+
+    StateMachine machine() {
+        return machine;
+    }
+
+    /** The tree before or after the replay. The caller closes it. */
+    StoredTree tree() {
+        return new StoredTree(stored.snapshot(Long.MAX_VALUE));
+    }
+
+    /** The request that is firing a watch. */
+    Command currentRequest() {
+        try {
+            for (; requestsRead <= replay.currentRequest().number(); requestsRead++) {
+                batch.next(request);
+            }
+            return request;
+        } catch (MalformedRecordException e) {
+            throw new IllegalStateException("cannot decode a request that was just applied", e);
+        }
+    }
+
+    long currentTimeMillis() {
+        return batchMillis;
     }
 
     private <T> T replay(Path work, Outcome<T> outcome) throws IOException {
@@ -152,6 +193,7 @@ final class PastState {
                 Moment first = new Moment(machine.lastZxid(), head.timeMillis());
                 last = first;
                 verified = first;
+                onLoaded.accept(this, first);
                 String problem = applyOrder();
                 OfflineReplay.checkpoint(machine, at, opened::write);
                 return outcome.of(new BackupReport(state, new BackupReport.Range(first, last), problem, remarks, next));
@@ -295,6 +337,7 @@ final class PastState {
     private void apply(Slot slot) {
         try {
             batch.wrap(slot.payload(), 0, slot.payload().length);
+            requestsRead = 0;
             batchMillis = batch.timeMillis();
             isReached |= batchMillis > until.timeMillis();
             isReached = isReached || !replay.applyUpTo(slot, until.zxid());
@@ -305,7 +348,7 @@ final class PastState {
     }
 
     private Path write(Path work) throws IOException {
-        try (StoredTree tree = new StoredTree(stored.snapshot(Long.MAX_VALUE))) {
+        try (StoredTree tree = tree()) {
             Path file = work.resolve("snapshot." + Long.toHexString(tree.lastZxid()));
             Exporter.writeSnapshot(tree, file, progress);
             return file;

@@ -53,6 +53,16 @@ public final class Restore {
         this.remarks = remarks;
     }
 
+    /** Like the constructor, but {@code source} may also be a directory of backups. */
+    public static Restore from(Path source, Point point, Progress progress, Consumer<String> remarks) throws IOException {
+        Path backup = source;
+        if (Files.isDirectory(source)) {
+            backup = BackupChoice.choose(source, point, remarks);
+            remarks.accept("using " + backup);
+        }
+        return new Restore(backup, point, progress, remarks);
+    }
+
     /** Creates a data directory that a server takes over at its first start. Returns what it contains. */
     public SnapshotCheck toDirectory(Path dataDir) throws IOException {
         boolean continuous = isContinuous();
@@ -97,6 +107,15 @@ public final class Restore {
      */
     public void toServer(Target server, String path, boolean dryRun, boolean deletes, Consumer<String> out)
             throws IOException {
+withSubtree(server, path, dryRun, deletes, out, SubtreeRestore::run);
+}
+
+/** What to do with a subtree once it is loaded. */
+interface SubtreeAction {
+void run(SubtreeRestore subtree, SubtreeRestore.Connecting connecting) throws IOException;
+}
+
+void withSubtree(Target server, String path, boolean dryRun, boolean deletes, Consumer<String> out, SubtreeAction action) throws IOException {
         Path work = isContinuous() ? Files.createTempDirectory("zkRestore") : null;
         try (SubtreeRestore restore =
                 new SubtreeRestore(path, dryRun, deletes, RestoreSpace.UNCHECKED, progress, out)) {
@@ -106,7 +125,7 @@ public final class Restore {
             } catch (IOException e) {
                 throw damaged(snapshot, e);
             }
-            restore.run(() -> new ClientZnodes(server));
+            action.run(restore, () -> new ClientZnodes(server));
         } catch (Znodes.FailedException e) {
             throw new ZooKeeperDataException(
                     "a request to " + server + " failed: " + e.getMessage()

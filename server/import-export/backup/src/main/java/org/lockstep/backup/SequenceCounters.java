@@ -13,7 +13,7 @@ import org.lockstep.zkfiles.ZooKeeperDataException;
  */
 @NullMarked
 final class SequenceCounters {
-    private static final String CHILD = "lockstep-restore";
+    static final String CHILD = "lockstep-restore";
     private static final long MAX_STEPS = 10_000_000;
 
     private final Znodes server;

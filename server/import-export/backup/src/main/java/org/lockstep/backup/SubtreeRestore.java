@@ -3,7 +3,9 @@ package org.lockstep.backup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,10 +41,10 @@ final class SubtreeRestore implements AutoCloseable {
     private static final int REQUEST_OVERHEAD_BYTES = 512;
     /** About what a stored znode takes besides its path, data and ACL. */
     private static final int STORED_OVERHEAD_BYTES = 64;
+    private static final int PREVIEW_LINES = 20;
     private static final Pattern SEQUENTIAL = Pattern.compile(".*[0-9]{10}");
 
     private final String top;
-    private final boolean isDryRun;
     private final boolean deletes;
     private final RestoreSpace space;
     private final Progress progress;
@@ -52,6 +54,14 @@ final class SubtreeRestore implements AutoCloseable {
     /** The highest znode above {@link #top} that was missing, or else {@link #top}. */
     private String restoredFrom;
     private Znodes znodes;
+    private boolean isDryRun;
+    private boolean isUndelete;
+    private boolean overwrites = true;
+    /** How many differences of each kind are listed, and how many were found. */
+    private long linesMax = Long.MAX_VALUE;
+    private final Map<String, Long> countsBySign = new HashMap<>();
+    /** The top of the missing subtree that is being compared, or null. Nothing below it needs to be looked up. */
+    private String missing;
     private long differenceCount;
     private long extraCount;
     private boolean hasNewStats;
@@ -88,6 +98,13 @@ final class SubtreeRestore implements AutoCloseable {
 
     /** @throws Znodes.FailedException when something cannot be written: what was stays, and the same again goes on from there */
     void run(Connecting connecting) throws IOException {
+        pass(connecting);
+        summarize();
+    }
+
+    private void pass(Connecting connecting) throws IOException {
+        differenceCount = 0;
+        missing = null;
         if (backup.nodes.get(top) == null) {
             throw new ZooKeeperDataException("the backup has no znode " + top + " that can be restored");
         }
@@ -97,9 +114,34 @@ final class SubtreeRestore implements AutoCloseable {
             space.beforeFirstChange(() -> estimateGrowth(path -> null), () -> estimateGrowth(znodes::find));
             restore(lists);
         }
+    }
+
+    private void summarize() {
         out.accept(differenceCount + (isDryRun ? " znodes differ below " : " znodes differed below ") + top
                 + (isDryRun ? "; nothing was written" : extraCount > 0 && !deletes ? "; " + extraCount + " of them stay" : "")
                 + (hasNewStats && isWholeTree() ? NEW_STATS : "") + (hasQuotas && isWholeTree() && !isDryRun ? NO_QUOTAS : ""));
+    }
+
+    /**
+     * Like {@link #run}, but shows a summary before it writes anything, and ignores surplus znodes.
+     *
+     * @param overwritesExisting false to create missing znodes only
+     */
+    void undelete(Connecting connecting, boolean overwritesExisting) throws IOException {
+        boolean writes = !isDryRun;
+        isUndelete = true;
+        overwrites = overwritesExisting;
+        isDryRun = true;
+        linesMax = PREVIEW_LINES;
+        pass(connecting);
+        out.accept("To restore: " + countsBySign.getOrDefault("+", 0L) + " missing znodes (+)"
+                + (overwrites ? ", " + countsBySign.getOrDefault("~", 0L) + " to overwrite (~)" : "; existing znodes stay as they are"));
+        if (writes) {
+            isDryRun = false;
+            linesMax = 0;
+            pass(connecting);
+        }
+        summarize();
     }
 
     /** Surplus znodes earn no credit, because only later merges free their space. */
@@ -117,7 +159,7 @@ final class SubtreeRestore implements AutoCloseable {
     }
 
     private boolean isWholeTree() {
-        return top.equals(ZooKeeperTree.ROOT);
+        return top.equals(ZooKeeperTree.ROOT) && !isUndelete;
     }
 
     /**
@@ -133,15 +175,17 @@ final class SubtreeRestore implements AutoCloseable {
     }
 
     /** Whether {@code path} is {@code top}, or below it. */
-    private static boolean isBelow(String path, String top) {
+    static boolean isBelow(String path, String top) {
         return top.length() == 1 || path.startsWith(top) && (path.length() == top.length() || path.charAt(top.length()) == '/');
     }
 
     private void restore(ScratchFile lists) {
         RestoredStat.Scope scope = chooseScope();
-        progress.begin("looking for surplus znodes", backup.nodes.count());
-        backup.nodes.walk(top, new SurplusZnodes(backup.nodes, znodes, lists, progress, this::removeSurplus));
-        progress.end();
+        if (!isUndelete) {
+            progress.begin("looking for surplus znodes", backup.nodes.count());
+            backup.nodes.walk(top, new SurplusZnodes(backup.nodes, znodes, lists, progress, this::removeSurplus));
+            progress.end();
+        }
         PathList otherAcls = new PathList(lists); // they come last: who may not change one may still write the rest
         forEach(isDryRun ? "comparing znodes" : "restoring znodes", (path, node) -> compare(path, backup.nodes.load(node), otherAcls));
         changes.send();
@@ -184,9 +228,11 @@ final class SubtreeRestore implements AutoCloseable {
 
     private void compare(String path, Node node, PathList otherAcls) {
         List<Acl> acl = node.acl.entries();
-        Znodes.Found found = znodes.find(path);
+        boolean lacksParent = missing != null && isBelow(path, missing);
+        Znodes.Found found = lacksParent ? null : znodes.find(path);
         space.beforeGrowth(growthOf(path, node, found));
         if (found == null) {
+            missing = lacksParent ? missing : path;
             differ("+", path, "");
             restoredFrom = isBelow(restoredFrom, path) ? path : restoredFrom;
             long ttlMillis = Node.ttlMillis(node.owner);
@@ -201,7 +247,7 @@ final class SubtreeRestore implements AutoCloseable {
             }
             return;
         }
-        if (!isBelow(path, top) || found.isEphemeral()) {
+        if (!overwrites || !isBelow(path, top) || found.isEphemeral()) {
             return;
         }
         boolean sameData = Arrays.equals(found.data(), node.data);
@@ -262,7 +308,12 @@ final class SubtreeRestore implements AutoCloseable {
 
     private void differ(String sign, String path, String how) {
         differenceCount++;
-        out.accept(sign + " " + path + how);
+        long count = countsBySign.merge(sign, 1L, Long::sum);
+        if (count <= linesMax) {
+            out.accept(sign + " " + path + how);
+        } else if (isDryRun && count == linesMax + 1) {
+            out.accept(sign + " ...");
+        }
     }
 
     private void send(List<Znodes.Change> batch) {

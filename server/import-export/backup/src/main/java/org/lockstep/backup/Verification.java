@@ -48,13 +48,16 @@ public final class Verification {
         boolean isDirectory = Files.isDirectory(path);
         List<Path> files = isDirectory ? BackupFiles.list(path) : List.of(BackupFiles.startOf(path));
         if (files.isEmpty()) {
-            return List.of(path + " contains no backup: no file is named snapshot.ZXID or state.ZXID");
+            return List.of(BackupFiles.noneIn(path));
         }
         List<String> problems = new ArrayList<>();
         BackupReport latest = null;
         Moment followedUpTo = null;
         for (Path file : files) {
             BackupReport report = check(file);
+            if (isDirectory && report.problem() != null && BackupFiles.isGone(file)) {
+continue;
+}
             BackupReport.Range range = report.range();
             if (range != null && BackupFiles.hasStateName(file)) {
                 if (followedUpTo != null && followedUpTo.zxid() < range.first().zxid()) {

@@ -1,0 +1,137 @@
+package org.lockstep.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.lockstep.compat.admin.ScriptRunner;
+import org.lockstep.compat.clients.Await;
+import org.lockstep.compat.servers.LockstepProcess;
+import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.wire.door.FreePorts;
+
+/** A server, with {@code lockstep backup --rotate} and {@code lockstep restore} as processes. */
+final class BackedUpServer implements AutoCloseable {
+    final ServerProcess server;
+    final Path backups;
+    private final ScriptRunner lockstep;
+    private final List<ZooKeeper> clients = new ArrayList<>();
+    private ScriptRunner.Running backup;
+
+    BackedUpServer(Path directory) throws Exception {
+        backups = directory.resolve("backups");
+        lockstep = new ScriptRunner(directory, "lockstep").environment("TZ", "Asia/Kolkata");
+        ServerOptions options = new ServerOptions(Files.createDirectories(directory.resolve("server")))
+                .heapMegabytes(1000).adminPort(FreePorts.next())
+                .set("DigestAuthenticationProvider.superDigest", "super:lK75jTNcA+U9vtVEw5vB51mj/w4=");
+        server = new LockstepProcess(options).start();
+    }
+
+    void useSuperUser() {
+        lockstep.environment("ZK_AUTH", "super:secret");
+    }
+
+    ZooKeeper connect() throws Exception {
+        ZooKeeper client = new ZooKeeper(server.connectString(), 40_000, event -> {});
+        clients.add(client);
+        Await.until("the client connects", () -> client.getState().isConnected());
+        return client;
+    }
+
+    ScriptRunner.Running launchBackup(String name, String rotate, int keep) throws IOException {
+        return lockstep.start(name, "backup", "--follow", "--server=" + server.connectString(), "--to=" + backups, "--rotate=" + rotate, "--keep=" + keep);
+    }
+
+    void startBackup(String rotate, int keep) throws Exception {
+        backup = launchBackup("backup", rotate, keep);
+        awaitLogged("Verified ");
+    }
+
+    void killBackup() {
+        if (backup != null) {
+            backup.close();
+        }
+    }
+
+    String log() {
+        return backup.said();
+    }
+
+    void awaitLogged(String text) throws Exception {
+        Await.untilEmpty("the backup logs " + text, () -> log().contains(text) ? List.of() : List.of(log()));
+    }
+
+    List<Path> states() throws IOException {
+        return BackupFiles.list(backups);
+    }
+
+    Path newest() throws IOException {
+        List<Path> states = states();
+        return states.get(states.size() - 1);
+    }
+
+    void awaitBackedUp() throws Exception {
+        long zxid = Long.decode(server.status("Zxid: "));
+        Await.until("the backup has every write", () -> {
+            Path state = newest();
+            return Files.exists(BackupFiles.orderOf(state)) && BackupExtent.read(state).last().zxid() >= zxid;
+        });
+    }
+
+    /** Restores from the directory, and returns the output. */
+    String restore(int exitCode, String... arguments) throws Exception {
+        ScriptRunner.Run run = lockstep.run("restore", Stream.concat(Stream.of(backups.toString()), Stream.of(arguments)).toArray(String[]::new));
+        assertEquals(exitCode, run.code(), run::toString);
+        return run.out() + run.err();
+    }
+
+    String undelete(int exitCode, String path, String... options) throws Exception {
+        awaitBackedUp();
+        return restore(exitCode, Stream.concat(Stream.of("--undelete", path, "--server", server.connectString()), Stream.of(options)).toArray(String[]::new));
+    }
+
+    /** Creates {@code top/dI/nJ}. Each znode's data is its path. */
+    static void createTree(ZooKeeper client, String top, int parents, int children) throws Exception {
+        client.multi(List.of(create(top)));
+        for (int i = 0; i < parents; i++) {
+            List<Op> creates = new ArrayList<>(List.of(create(top + "/d" + i)));
+            for (int j = 0; j < children; j++) {
+                creates.add(create(top + "/d" + i + "/n" + j));
+            }
+            client.multi(creates);
+        }
+    }
+
+    private static Op create(String path) {
+        return Op.create(path, path.getBytes(StandardCharsets.UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+    }
+
+    static void assertContains(String output, String... parts) {
+        for (String part : parts) {
+            assertTrue(output.contains(part), () -> "'" + part + "' is not in: " + output);
+        }
+    }
+
+    @Override
+    public void close() {
+        killBackup();
+        try (server) {
+            for (ZooKeeper client : clients) {
+                client.close();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

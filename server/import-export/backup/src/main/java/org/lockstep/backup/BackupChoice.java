@@ -1,0 +1,82 @@
+package org.lockstep.backup;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.zkfiles.ZooKeeperDataException;
+
+/** Chooses the backup to restore from a directory. */
+@NullMarked
+final class BackupChoice {
+    private BackupChoice() {}
+
+    /**
+     * Returns the newest backup that covers {@code point}. If none does, returns the closest one, whose restore then
+     * says what is missing.
+     */
+    static Path choose(Path directory, Restore.Point point, Consumer<String> remarks) throws IOException {
+        List<Path> files = BackupFiles.list(directory);
+        if (files.isEmpty()) {
+            throw new IOException(BackupFiles.noneIn(directory));
+        }
+        Path highest = files.get(files.size() - 1);
+        List<Path> states = statesByAge(files);
+        if (states.isEmpty()) {
+            return highest;
+        }
+        if (point.timeMillis() == Long.MAX_VALUE && !states.equals(files.stream().filter(BackupFiles::hasStateName).toList())) {
+            throw new ZooKeeperDataException(directory + " has a newer backup with a lower zxid than an older one, so they are of different"
+                    + " ensembles or histories; give --to-time, or one of the files that --verify lists");
+        }
+        Path best = states.get(0);
+        long bestZxid = -1;
+        for (int i = states.size() - 1; i >= 0; i--) {
+            Path state = states.get(i);
+            if (BackupFiles.zxidOf(state) > point.zxid() || startMillis(state).orElse(0) > point.timeMillis()) {
+                continue;
+            }
+            try {
+                Moment last = BackupExtent.read(state).last();
+                if (last.zxid() >= point.zxid() || last.timeMillis() >= point.timeMillis()) {
+                    return state;
+                }
+                if (last.zxid() > bestZxid) {
+                    best = state;
+                    bestZxid = last.zxid();
+                }
+            } catch (IOException e) {
+                if (bestZxid < 0) {
+                    return state; // an older backup would silently lose writes
+                }
+                remarks.accept("ignored an older backup: " + Verification.unreadable(state, e));
+            }
+        }
+        return point.equals(Restore.Point.LATEST) && BackupFiles.zxidOf(highest) > bestZxid ? highest : best;
+    }
+
+    /** The state files among {@code files}, oldest first. An unreadable one stays behind the file before it. */
+    static List<Path> statesByAge(List<Path> files) {
+        Map<Path, Long> starts = new LinkedHashMap<>();
+        long millis = 0;
+        for (Path file : files) {
+            if (BackupFiles.hasStateName(file)) {
+                millis = startMillis(file).orElse(millis);
+                starts.put(file, millis);
+            }
+        }
+        return starts.entrySet().stream().sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey).toList();
+    }
+
+    private static OptionalLong startMillis(Path state) {
+        try {
+            return OptionalLong.of(KeptState.headOf(state).timeMillis());
+        } catch (IOException reportedByTheReplay) {
+            return OptionalLong.empty();
+        }
+    }
+}
