@@ -269,3 +269,18 @@ groups:
           summary: "A TLS certificate that {{ $labels.instance }} uses has expired"
           description: "Clients and servers that check it cannot reconnect. Renew it before you restart any server; `lockstep doctor` names it."
           runbook: docs/troubleshooting.md#a-certificate-expires
+      # From `lockstep backup --metrics`, which needs a job of its own. A dead backup exports nothing, so its last value
+      # is kept for a day, and from then on for as long as its target is down.
+      - record: job:lockstep_backup_restorable_timestamp_seconds:max
+        expr: >-
+          max by (job, namespace) (lockstep_backup_restorable_timestamp_seconds)
+          or max by (job, namespace) (last_over_time(lockstep_backup_restorable_timestamp_seconds[1d]))
+          or (last_over_time(job:lockstep_backup_restorable_timestamp_seconds:max[1d]) and on (job, namespace) up == 0)
+      - alert: BackupTooOld
+        expr: time() - job:lockstep_backup_restorable_timestamp_seconds:max > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} cannot restore recent writes"
+          description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
+          runbook: docs/troubleshooting.md#the-backup-is-too-old

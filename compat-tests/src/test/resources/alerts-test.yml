@@ -643,3 +643,63 @@ tests:
               runbook: docs/troubleshooting.md#a-certificate-expires
       - {eval_time: 20m, alertname: CertificateExpiresSoon, exp_alerts: []}
       - {eval_time: 30m, alertname: CertificateExpired, exp_alerts: []}
+  - name: a backup stalls and recovers
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zk-backup", instance="a"}', values: 1x50}
+      - {series: 'lockstep_backup_restorable_timestamp_seconds{job="zk-backup", instance="a"}', values: 0+60x19 1140x19 2400+60x10}
+    alert_rule_test:
+      - {eval_time: 25m, alertname: BackupTooOld, exp_alerts: []}
+      - eval_time: 31m
+        alertname: BackupTooOld
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk-backup}
+            exp_annotations:
+              summary: "The backup zk-backup cannot restore recent writes"
+              description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
+              runbook: docs/troubleshooting.md#the-backup-is-too-old
+      - {eval_time: 41m, alertname: BackupTooOld, exp_alerts: []}
+  - name: a backup dies and stays down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zk-backup", instance="a"}', values: 1x9 0x1500}
+      - {series: 'lockstep_backup_restorable_timestamp_seconds{job="zk-backup", instance="a"}', values: 0+60x9 stale}
+    alert_rule_test:
+      - eval_time: 21m
+        alertname: BackupTooOld
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk-backup}
+            exp_annotations:
+              summary: "The backup zk-backup cannot restore recent writes"
+              description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
+              runbook: docs/troubleshooting.md#the-backup-is-too-old
+      - {eval_time: 21m, alertname: ServerDown, exp_alerts: []}
+      - eval_time: 25h
+        alertname: BackupTooOld
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk-backup}
+            exp_annotations:
+              summary: "The backup zk-backup cannot restore recent writes"
+              description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
+              runbook: docs/troubleshooting.md#the-backup-is-too-old
+  - name: the target of a backup is removed
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zk-backup", instance="a"}', values: 1x9 stale}
+      - {series: 'lockstep_backup_restorable_timestamp_seconds{job="zk-backup", instance="a"}', values: 0+60x9 stale}
+    alert_rule_test:
+      - eval_time: 21m
+        alertname: BackupTooOld
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk-backup}
+            exp_annotations:
+              summary: "The backup zk-backup cannot restore recent writes"
+              description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
+              runbook: docs/troubleshooting.md#the-backup-is-too-old
+      - {eval_time: 25h, alertname: BackupTooOld, exp_alerts: []}
+  - name: no backup has ever run
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zk-backup", instance="a"}', values: 0x30}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: BackupTooOld, exp_alerts: []}

@@ -47,6 +47,7 @@ class PrometheusTest {
 
     private static EnsembleProcesses ensemble;
     private static Process prometheus;
+    private static ScriptRunner.Running backup;
     private static int port;
     private static Thread load;
     private static volatile boolean ended;
@@ -54,8 +55,12 @@ class PrometheusTest {
     @BeforeAll
     static void startAll() throws Exception {
         List<Integer> ports = new ArrayList<>();
+        int adminPort = FreePorts.next();
         ensemble = new EnsembleProcesses(EnsembleProcesses.Kind.LOCKSTEP, 3, EnsembleProcesses.Place.LOOPBACK, directory, options -> {
             ports.add(FreePorts.next());
+            if (options.serverId() == 1) {
+                options.adminPort(adminPort);
+            }
             options.patient().heapMegabytes(128)
                     .set("metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
                     .set("metricsProvider.httpHost", "127.0.0.1")
@@ -64,13 +69,16 @@ class PrometheusTest {
         ZooKeeper client = FourLetterShapeTest.use(ensemble.server(0));
         load = new Thread(() -> work(client), "load");
         load.start();
+        String backupMetrics = "127.0.0.1:" + FreePorts.next();
+        backup = new ScriptRunner(directory, "lockstep").start("backup", "backup", "--follow", "--server=127.0.0.1:" + adminPort,
+                "--to=" + directory.resolve("backups"), "--rotate=24h", "--keep=7", "--metrics=" + backupMetrics);
         port = FreePorts.next();
-        prometheus = new ProcessBuilder("prometheus", "--config.file=" + configuration(ports), "--storage.tsdb.path="
+        prometheus = new ProcessBuilder("prometheus", "--config.file=" + configuration(ports, backupMetrics), "--storage.tsdb.path="
                 + directory.resolve("prometheus"), "--web.listen-address=127.0.0.1:" + port)
                 .redirectErrorStream(true).redirectOutput(directory.resolve("prometheus.log").toFile()).start();
     }
 
-    private static Path configuration(List<Integer> ports) throws IOException {
+    private static Path configuration(List<Integer> ports, String backupMetrics) throws IOException {
         String targets = ports.stream().map(each -> "\"127.0.0.1:" + each + "\"").collect(Collectors.joining(", "));
         return Files.writeString(directory.resolve("prometheus.yml"), """
                 global: {scrape_interval: 1s, evaluation_interval: 1s}
@@ -78,7 +86,9 @@ class PrometheusTest {
                 scrape_configs:
                   - job_name: zk
                     static_configs: [{targets: [%s]}]
-                """.formatted(CONF.resolve("alerts.yml"), targets));
+                  - job_name: backup
+                    static_configs: [{targets: ["%s"]}]
+                """.formatted(CONF.resolve("alerts.yml"), targets, backupMetrics));
     }
 
     private static void work(ZooKeeper client) {
@@ -99,6 +109,9 @@ class PrometheusTest {
         ended = true;
         if (load != null) {
             load.join();
+        }
+        if (backup != null) {
+            backup.close();
         }
         if (prometheus != null) {
             prometheus.destroyForcibly().waitFor();
