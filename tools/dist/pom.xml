@@ -234,6 +234,9 @@
                 <data>
                   <type>file</type><src>${basedir}/src/deb/lockstep.service</src><dst>/lib/systemd/system/lockstep.service</dst>
                 </data>
+                <data>
+                  <type>file</type><src>${basedir}/src/deb/lockstep-backup.service</src><dst>/lib/systemd/system/lockstep-backup.service</dst>
+                </data>
                 <data><type>link</type><linkName>/usr/share/lockstep/conf</linkName><linkTarget>/etc/lockstep</linkTarget><symlink>true</symlink></data>
                 <data><type>link</type><linkName>/usr/share/doc/lockstep/CHANGELOG.md</linkName><linkTarget>/usr/share/lockstep/CHANGELOG.md</linkTarget></data>
                 <data><type>link</type><linkName>/usr/share/doc/lockstep/THIRD-PARTY-NOTICES.txt</linkName><linkTarget>/usr/share/lockstep/THIRD-PARTY-NOTICES.txt</linkTarget></data>

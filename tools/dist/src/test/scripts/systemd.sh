@@ -24,6 +24,6 @@ EOF
 status=0
 systemd-nspawn --quiet --register=no --keep-unit --private-network --console=passive --machine=test --directory=root \
     --boot -- --unit=test.service &>console || status=$?
-((status == 0)) || journalctl --directory=root/var/log/journal --no-pager --unit=lockstep --lines=60
+((status == 0)) || journalctl --directory=root/var/log/journal --no-pager --unit=lockstep --unit=lockstep-backup --lines=60
 cat root/given/output || cat console
 exit $status

@@ -37,6 +37,14 @@ class PackagesTest {
         assertTrue(said.contains("== the data has survived"), said);
     }
 
+    @Test
+    @Tag("slow")
+    @Tag("platform")
+    void theBackupServiceSurvivesAFullDiskAndRestarts() throws Exception {
+        String output = Commands.underSystemd("debian-backup.sh", Build.DEB);
+        assertTrue(output.contains("== a purge keeps the backups"), output);
+    }
+
     @Tag("release")
     @Test
     @Tag("slow")
