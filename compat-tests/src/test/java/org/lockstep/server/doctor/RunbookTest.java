@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.Cleanup;
 import org.lockstep.compat.clients.InProcessServer;
@@ -202,12 +203,30 @@ class RunbookTest {
     void aClientDeletesTheWrongSubtree() throws Exception {
         ZooKeeper client = client(shared);
         create(client, "/app", "/app/a", "/app/b");
-        new Operator(shared, "lockstep backup --server HOST:2181 --to DIR")
-                .with("DIR", directory)
-                .sees("Saved");
+        ScriptRunner.Running backup = startBackup(shared);
+        Await.until("the first backup", () -> backup.said().contains("Verified"));
         ZKUtil.deleteRecursive(client, "/app");
 
         firstCommand(shared).with("PATH", "/app").sees("deleted +session " + session(client) + " +/app\n");
+        new Operator(shared, commands.get(1))
+                .with("PATH", "/app")
+                .with("DIR", backups())
+                .sees("by session " + session(client), "3 znodes differ below /app; nothing was written");
+        String output = new Operator(shared, commands.get(2))
+                .with("PATH", "/app")
+                .with("DIR", backups())
+                .run();
+        assertEquals(2, client.getAllChildrenNumber("/app"), output);
+    }
+
+    @Entry("The backup is too old")
+    void theAdminServerIsTurnedOff() throws Exception {
+        ServerProcess server =
+                embedded(options -> options.set("admin.enableServer", "false")).start();
+
+        firstCommand(server)
+                .with("LOG", "'" + startBackup(server).err() + "'")
+                .sees("Cannot start a new backup .* check admin.enableServer");
     }
 
     @Entry("Data is damaged or lost")
@@ -322,6 +341,17 @@ class RunbookTest {
             }
         }
         return ensemble;
+    }
+
+    private Path backups() {
+        return directory.resolve("backups");
+    }
+
+    private ScriptRunner.Running startBackup(ServerProcess server) throws IOException {
+        String[] options = {
+            "--follow", "--rotate=24h", "--keep=7", "--server=" + server.connectString(), "--to=" + backups()
+        };
+        return cleanup.closeLater(new ScriptRunner(directory, "lockstep").start("backup", "backup", options));
     }
 
     private ZooKeeper client(ServerProcess server) throws Exception {
