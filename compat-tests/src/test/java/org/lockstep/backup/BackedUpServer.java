@@ -33,7 +33,8 @@ final class BackedUpServer implements AutoCloseable {
         backups = directory.resolve("backups");
         lockstep = new ScriptRunner(directory, "lockstep").environment("TZ", "Asia/Kolkata");
         ServerOptions options = new ServerOptions(Files.createDirectories(directory.resolve("server")))
-                .heapMegabytes(1000).adminPort(FreePorts.next())
+                .heapMegabytes(1000)
+                .adminPort(FreePorts.next())
                 .set("DigestAuthenticationProvider.superDigest", "super:lK75jTNcA+U9vtVEw5vB51mj/w4=");
         server = new LockstepProcess(options).start();
     }
@@ -50,7 +51,14 @@ final class BackedUpServer implements AutoCloseable {
     }
 
     ScriptRunner.Running launchBackup(String name, String rotate, int keep) throws IOException {
-        return lockstep.start(name, "backup", "--follow", "--server=" + server.connectString(), "--to=" + backups, "--rotate=" + rotate, "--keep=" + keep);
+        return lockstep.start(
+                name,
+                "backup",
+                "--follow",
+                "--server=" + server.connectString(),
+                "--to=" + backups,
+                "--rotate=" + rotate,
+                "--keep=" + keep);
     }
 
     void startBackup(String rotate, int keep) throws Exception {
@@ -85,20 +93,27 @@ final class BackedUpServer implements AutoCloseable {
         long zxid = Long.decode(server.status("Zxid: "));
         Await.until("the backup has every write", () -> {
             Path state = newest();
-            return Files.exists(BackupFiles.orderOf(state)) && BackupExtent.read(state).last().zxid() >= zxid;
+            return Files.exists(BackupFiles.orderOf(state))
+                    && BackupExtent.read(state).last().zxid() >= zxid;
         });
     }
 
     /** Restores from the directory, and returns the output. */
     String restore(int exitCode, String... arguments) throws Exception {
-        ScriptRunner.Run run = lockstep.run("restore", Stream.concat(Stream.of(backups.toString()), Stream.of(arguments)).toArray(String[]::new));
+        ScriptRunner.Run run = lockstep.run(
+                "restore",
+                Stream.concat(Stream.of(backups.toString()), Stream.of(arguments))
+                        .toArray(String[]::new));
         assertEquals(exitCode, run.code(), run::toString);
         return run.out() + run.err();
     }
 
     String undelete(int exitCode, String path, String... options) throws Exception {
         awaitBackedUp();
-        return restore(exitCode, Stream.concat(Stream.of("--undelete", path, "--server", server.connectString()), Stream.of(options)).toArray(String[]::new));
+        return restore(
+                exitCode,
+                Stream.concat(Stream.of("--undelete", path, "--server", server.connectString()), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     /** Creates {@code top/dI/nJ}. Each znode's data is its path. */
@@ -114,7 +129,8 @@ final class BackedUpServer implements AutoCloseable {
     }
 
     private static Op create(String path) {
-        return Op.create(path, path.getBytes(StandardCharsets.UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        return Op.create(
+                path, path.getBytes(StandardCharsets.UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
     }
 
     static void assertContains(String output, String... parts) {

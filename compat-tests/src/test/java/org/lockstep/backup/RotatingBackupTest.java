@@ -72,10 +72,17 @@ class RotatingBackupTest {
         String report = site.restore(0, "--verify");
         assertFalse(report.contains("Gap"), report);
 
-        String time = Instant.ofEpochMilli(before.getMtime()).atOffset(ZoneOffset.ofHours(-8)).toString();
-        assertContains(site.restore(0, "--to-time", time, directory.resolve("then").toString()), "up to zxid 0x" + Long.toHexString(before.getMzxid()));
+        String time = Instant.ofEpochMilli(before.getMtime())
+                .atOffset(ZoneOffset.ofHours(-8))
+                .toString();
+        assertContains(
+                site.restore(0, "--to-time", time, directory.resolve("then").toString()),
+                "up to zxid 0x" + Long.toHexString(before.getMzxid()));
         assertContains(site.restore(0, directory.resolve("now").toString()), "using " + site.newest());
-        assertEquals(first, BackupChoice.choose(site.backups, new Restore.Point(before.getMzxid() - 1, Long.MAX_VALUE), line -> {}));
+        assertEquals(
+                first,
+                BackupChoice.choose(
+                        site.backups, new Restore.Point(before.getMzxid() - 1, Long.MAX_VALUE), line -> {}));
 
         site.killBackup();
         site.startBackup("1s", 2);
@@ -98,8 +105,13 @@ class RotatingBackupTest {
 
         site.startBackup("24h", 1);
         site.awaitLogged("Deleted " + intact);
-        assertEquals(List.of("Verification", "Saved", "Verified", "Deleted"),
-                site.log().lines().map(line -> line.split(" ")[0]).filter(word -> word.matches("Verif.*|Saved|Deleted")).toList());
+        assertEquals(
+                List.of("Verification", "Saved", "Verified", "Deleted"),
+                site.log()
+                        .lines()
+                        .map(line -> line.split(" ")[0])
+                        .filter(word -> word.matches("Verif.*|Saved|Deleted"))
+                        .toList());
         site.restore(0, "--verify");
     }
 
@@ -121,7 +133,8 @@ class RotatingBackupTest {
         Await.until("a new backup is verified", () -> {
             List<Path> states = site.states();
             Path newest = states.get(states.size() - 1);
-            return BackupFiles.zxidOf(newest) >= zxid && site.log().contains("Verified " + newest)
+            return BackupFiles.zxidOf(newest) >= zxid
+                    && site.log().contains("Verified " + newest)
                     && BackupExtent.read(states.get(states.size() - 2)).last().zxid() >= zxid;
         });
     }

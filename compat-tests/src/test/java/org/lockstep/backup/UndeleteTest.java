@@ -60,8 +60,14 @@ class UndeleteTest {
         ZKUtil.deleteRecursive(site.connect(), "/app", 1000);
 
         String preview = site.undelete(0, "/app", "--dry-run");
-        assertContains(preview, "3031 znodes, including /app", "101 znodes by session 0x" + Long.toHexString(alice.getSessionId()),
-                "ip:127.0.0.1", "digest:alice", "+05:30", "To restore: 3031 missing");
+        assertContains(
+                preview,
+                "3031 znodes, including /app",
+                "101 znodes by session 0x" + Long.toHexString(alice.getSessionId()),
+                "ip:127.0.0.1",
+                "digest:alice",
+                "+05:30",
+                "To restore: 3031 missing");
         assertFalse(preview.contains("alice:"), preview);
         assertNull(app.exists("/app", false));
 
@@ -108,12 +114,16 @@ class UndeleteTest {
             createTree(client, "/large", 1000, 1000);
             large.killBackup();
             large.startBackup("1s", 2);
-            Await.until("a state with the whole tree is verified", () -> large.states().size() > 1 && large.log().contains("Verified " + large.newest()));
+            Await.until(
+                    "a state with the whole tree is verified",
+                    () -> large.states().size() > 1 && large.log().contains("Verified " + large.newest()));
             large.killBackup();
             large.startBackup("24h", 7);
             for (int i = 0; i < 1000; i++) {
                 String parent = "/large/d" + i;
-                client.multi(IntStream.range(0, 1000).mapToObj(j -> Op.delete(parent + "/n" + j, -1)).toList());
+                client.multi(IntStream.range(0, 1000)
+                        .mapToObj(j -> Op.delete(parent + "/n" + j, -1))
+                        .toList());
             }
             ZKUtil.deleteRecursive(client, "/large", 1000);
             assertContains(large.undelete(0, "/large"), "1001001 znodes, including /large", "50 % restoring znodes");

@@ -76,14 +76,23 @@ final class BackupCommand extends Tool {
                     "Save DIR/state.ZXID and then every later transaction, until stopped. This allows point-in-time recovery.")
     private boolean follow;
 
-    @Option(names = "--rotate", paramLabel = "DURATION",
-            description = "With --follow: start a new backup this often, such as 30m, 24h or 7d. Also resume after a restart, and retry after failures.")
+    @Option(
+            names = "--rotate",
+            paramLabel = "DURATION",
+            description =
+                    "With --follow: start a new backup this often, such as 30m, 24h or 7d. Also resume after a restart, and retry after failures.")
     private @Nullable String rotate;
 
-    @Option(names = "--keep", paramLabel = "N", description = "With --rotate: keep N backups, and delete older ones once the newest is verified.")
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description = "With --rotate: keep N backups, and delete older ones once the newest is verified.")
     private @Nullable Integer keep;
 
-    @Option(names = "--metrics", paramLabel = "HOST:PORT", description = "With --rotate: serve the newest restorable time to Prometheus, such as on 0.0.0.0:7001.")
+    @Option(
+            names = "--metrics",
+            paramLabel = "HOST:PORT",
+            description = "With --rotate: serve the newest restorable time to Prometheus, such as on 0.0.0.0:7001.")
     private @Nullable String metrics;
 
     @Override
@@ -91,7 +100,7 @@ final class BackupCommand extends Tool {
         Path zooCfg = Target.defaultFile();
         List<String> addresses = ServerOption.split(server.value().orElseGet(() -> defaultServer(zooCfg)));
         validate(addresses);
-validateRotation();
+        validateRotation();
         String user = optionalUser(credentials);
         Connector connector = connector(zooCfg);
         List<AdminAddress> admins = addresses.stream()
@@ -138,12 +147,17 @@ validateRotation();
     }
 
     private BackupMetrics serveMetrics(String address, RotatingBackup backup) {
-        URI url = AdminUrl.parse(address, "").filter(parsed -> parsed.getPort() > 0 && !address.contains("/"))
-                .orElseThrow(() -> usageError("Invalid --metrics '" + address + "'; expected HOST:PORT, such as 0.0.0.0:7001."));
+        URI url = AdminUrl.parse(address, "")
+                .filter(parsed -> parsed.getPort() > 0 && !address.contains("/"))
+                .orElseThrow(() ->
+                        usageError("Invalid --metrics '" + address + "'; expected HOST:PORT, such as 0.0.0.0:7001."));
         try {
             return new BackupMetrics(new InetSocketAddress(url.getHost(), url.getPort()), backup::restorableMillis);
         } catch (IOException e) {
-            throw new CommandFailure(REFUSED, "cannot listen on " + address + ": " + CommandFailure.reason(e) + "; give --metrics another address");
+            throw new CommandFailure(
+                    REFUSED,
+                    "cannot listen on " + address + ": " + CommandFailure.reason(e)
+                            + "; give --metrics another address");
         }
     }
 

@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
         customSynopsis = {
             "${COMMAND-FULL-NAME} [OPTIONS] BACKUP DATADIR",
             "       ${COMMAND-FULL-NAME} [OPTIONS] --subtree PATH --server HOST:PORT BACKUP",
-"       ${COMMAND-FULL-NAME} [OPTIONS] --undelete PATH --server HOST:PORT BACKUP",
+            "       ${COMMAND-FULL-NAME} [OPTIONS] --undelete PATH --server HOST:PORT BACKUP",
             "       ${COMMAND-FULL-NAME} --verify BACKUP"
         },
         description =
@@ -58,10 +58,17 @@ import picocli.CommandLine.Parameters;
         footer = {"With --server, give a password if the ACLs require one. See docs/backup.md.", Tool.TLS_HELP})
 final class RestoreCommand extends Tool {
     private static final int REFUSED = 1;
-    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().parseCaseInsensitive()
-            .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME).appendPattern("[XXX][X]").toFormatter(Locale.ROOT).withResolverStyle(ResolverStyle.STRICT);
+    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
+            .parseCaseInsensitive()
+            .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+            .appendPattern("[XXX][X]")
+            .toFormatter(Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT);
 
-    @Parameters(index = "0", paramLabel = "BACKUP", description = "A backup directory, or one snapshot.ZXID or state.ZXID.")
+    @Parameters(
+            index = "0",
+            paramLabel = "BACKUP",
+            description = "A backup directory, or one snapshot.ZXID or state.ZXID.")
     private Path file;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "DATADIR", description = "The data directory to create.")
@@ -73,10 +80,16 @@ final class RestoreCommand extends Tool {
             description = "Make the znodes at and below PATH match the backup.")
     private @Nullable String subtree;
 
-    @Option(names = "--undelete", paramLabel = "PATH", description = "Restore PATH as it was just before its deletion began. Needs a --follow backup.")
+    @Option(
+            names = "--undelete",
+            paramLabel = "PATH",
+            description = "Restore PATH as it was just before its deletion began. Needs a --follow backup.")
     private @Nullable String undelete;
 
-    @Option(names = "--deletion", paramLabel = "ZXID", description = "With --undelete: which of the listed deletions to undo.")
+    @Option(
+            names = "--deletion",
+            paramLabel = "ZXID",
+            description = "With --undelete: which of the listed deletions to undo.")
     private @Nullable String deletion;
 
     @Mixin
@@ -93,9 +106,7 @@ final class RestoreCommand extends Tool {
     @Option(names = "--delete", description = "With --subtree: delete znodes that are not in the backup.")
     private boolean delete;
 
-    @Option(
-            names = "--verify",
-            description = "Restore nothing. Read every backup, and print what can be restored.")
+    @Option(names = "--verify", description = "Restore nothing. Read every backup, and print what can be restored.")
     private boolean verify;
 
     private final Progress progress = Progress.ofTerminal();
@@ -108,7 +119,7 @@ final class RestoreCommand extends Tool {
                     "Restore a --follow backup as of this time, such as 2026-02-28T13:45:00. It is local, unless Z or an offset such as +01:00 follows.")
     void toTime(String time) {
         try {
-Instant instant = parseTime(time);
+            Instant instant = parseTime(time);
             if (instant.isBefore(Instant.EPOCH)) {
                 throw usageError("--to-time must not be before 1970.");
             }
@@ -129,7 +140,9 @@ Instant instant = parseTime(time);
     /** Also takes the audit log's form, with a space before the time and a comma before the milliseconds. */
     static Instant parseTime(String text) {
         TemporalAccessor time = TIME.parse(text.strip().replace(' ', 'T').replace(',', '.'));
-        return time.isSupported(ChronoField.OFFSET_SECONDS) ? Instant.from(time) : LocalDateTime.from(time).atZone(ZoneId.systemDefault()).toInstant();
+        return time.isSupported(ChronoField.OFFSET_SECONDS)
+                ? Instant.from(time)
+                : LocalDateTime.from(time).atZone(ZoneId.systemDefault()).toInstant();
     }
 
     private long parseZxid(String option, String zxid) {
@@ -148,7 +161,8 @@ Instant instant = parseTime(time);
         try {
             if (undelete != null) {
                 Long chosen = deletion == null ? null : parseZxid("--deletion", deletion);
-                new Undelete(file, undelete, progress, this::print, this::remark).run(target("--undelete", undelete), chosen, dryRun);
+                new Undelete(file, undelete, progress, this::print, this::remark)
+                        .run(target("--undelete", undelete), chosen, dryRun);
             } else if (subtree != null) {
                 Restore.Target target = target("--subtree", subtree);
                 restore().toServer(target, subtree, dryRun, delete, this::print);
@@ -175,7 +189,9 @@ Instant instant = parseTime(time);
     }
 
     private void requireAtMostOne(String... options) {
-        List<String> given = Stream.of(options).filter(spec.commandLine().getParseResult()::hasMatchedOption).toList();
+        List<String> given = Stream.of(options)
+                .filter(spec.commandLine().getParseResult()::hasMatchedOption)
+                .toList();
         if (given.size() > 1) {
             throw usageError(String.join(" and ", given) + " conflict; give only one of them.");
         }
@@ -212,7 +228,8 @@ Instant instant = parseTime(time);
 
     private void toDirectory() throws IOException {
         if (server.value().isPresent() || dryRun || delete) {
-            throw usageError("Without --undelete, the options --server, --dry-run and --delete work only with --subtree.");
+            throw usageError(
+                    "Without --undelete, the options --server, --dry-run and --delete work only with --subtree.");
         }
         if (dataDir == null) {
             throw usageError("Missing DATADIR, or --subtree and --server.");
@@ -242,13 +259,13 @@ Instant instant = parseTime(time);
         } catch (ToolTls.Failure e) {
             throw new CommandFailure(REFUSED, e);
         }
-return new Restore.Target(connectString, user, properties);
-}
+        return new Restore.Target(connectString, user, properties);
+    }
 
-private void remark(String line) {
-progress.erase();
-warn(line);
-}
+    private void remark(String line) {
+        progress.erase();
+        warn(line);
+    }
 
     private void print(String line) {
         progress.erase();

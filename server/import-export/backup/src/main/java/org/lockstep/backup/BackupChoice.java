@@ -29,9 +29,12 @@ final class BackupChoice {
         if (states.isEmpty()) {
             return highest;
         }
-        if (point.timeMillis() == Long.MAX_VALUE && !states.equals(files.stream().filter(BackupFiles::hasStateName).toList())) {
-            throw new ZooKeeperDataException(directory + " has a newer backup with a lower zxid than an older one, so they are of different"
-                    + " ensembles or histories; give --to-time, or one of the files that --verify lists");
+        if (point.timeMillis() == Long.MAX_VALUE
+                && !states.equals(
+                        files.stream().filter(BackupFiles::hasStateName).toList())) {
+            throw new ZooKeeperDataException(
+                    directory + " has a newer backup with a lower zxid than an older one, so they are of different"
+                            + " ensembles or histories; give --to-time, or one of the files that --verify lists");
         }
         Path best = states.get(0);
         long bestZxid = -1;
@@ -69,7 +72,10 @@ final class BackupChoice {
                 starts.put(file, millis);
             }
         }
-        return starts.entrySet().stream().sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey).toList();
+        return starts.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private static OptionalLong startMillis(Path state) {

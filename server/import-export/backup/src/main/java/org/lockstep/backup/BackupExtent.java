@@ -20,7 +20,8 @@ import org.lockstep.state.BatchReader;
  * @param hasChanges whether there was a transaction after the state
  */
 @NullMarked
-record BackupExtent(Moment last, Position position, @Nullable ViewIdentity view, long length, boolean hasChanges) {
+record BackupExtent(
+        Moment last, Position position, @Nullable ViewIdentity view, long length, boolean hasChanges) {
     static BackupExtent ofState(long zxid, KeptState.Head head) {
         return new BackupExtent(new Moment(zxid, head.timeMillis()), head.position(), null, OrderHeader.BYTES, false);
     }
@@ -44,9 +45,15 @@ record BackupExtent(Moment last, Position position, @Nullable ViewIdentity view,
         if (segment.isWhole()) {
             reached = new Moment(segment.zxid(), segment.timeMillis());
         } else if (!slots.isEmpty()) {
-            reached = new Moment(last.zxid(), BatchReader.timeMillisOf(slots.get(slots.size() - 1).payload()) - 1);
+            reached = new Moment(
+                    last.zxid(),
+                    BatchReader.timeMillisOf(slots.get(slots.size() - 1).payload()) - 1);
         }
-        return new BackupExtent(reached, segment.range().last(), views.isEmpty() ? view : ViewIdentity.of(views.get(views.size() - 1)),
-                newLength, hasChanges || segment.zxid() != last.zxid());
+        return new BackupExtent(
+                reached,
+                segment.range().last(),
+                views.isEmpty() ? view : ViewIdentity.of(views.get(views.size() - 1)),
+                newLength,
+                hasChanges || segment.zxid() != last.zxid());
     }
 }

@@ -39,12 +39,15 @@ final class BackupWriter implements AutoCloseable {
     }
 
     /** Appends to existing files, from {@code extent} on. */
-    BackupWriter(Path directory, Path state, ResumeFile origin, BackupExtent extent, LogSources sources) throws IOException {
+    BackupWriter(Path directory, Path state, ResumeFile origin, BackupExtent extent, LogSources sources)
+            throws IOException {
         this.state = state;
-this.origin = origin;
+        this.origin = origin;
         this.extent = extent;
         this.sources = sources;
-        order = new OrderWriter(directory, BackupFiles.orderOf(state),
+        order = new OrderWriter(
+                directory,
+                BackupFiles.orderOf(state),
                 new OrderHeader(KeptState.checksumOf(state), extent.length(), OrderHeader.NONE));
     }
 
@@ -52,29 +55,45 @@ this.origin = origin;
     static BackupWriter download(SnapshotSource server, LogSources sources, Destination to, long bytesPerSecond)
             throws IOException, InterruptedException {
         HttpResponse<InputStream> response = server.ask("form=state" + sources.reader());
-        try (InputStream body = response.body(); DraftFile stateDraft = to.newDraft(); DraftFile orderDraft = to.newDraft()) {
-            String zxid = response.headers().firstValue("last_zxid").filter(text -> text.matches("0x[0-9a-f]{1,16}"))
-                    .orElseThrow(() -> new IOException("the response has no valid last_zxid")).substring(2);
-            String ensembleId = response.headers().firstValue("ensemble_id").filter(id -> id.matches("[0-9a-f-]+")).orElse(null);
-            ViewIdentity view = ViewIdentity.parse(response.headers().firstValue("view").orElse(null));
+        try (InputStream body = response.body();
+                DraftFile stateDraft = to.newDraft();
+                DraftFile orderDraft = to.newDraft()) {
+            String zxid = response.headers()
+                    .firstValue("last_zxid")
+                    .filter(text -> text.matches("0x[0-9a-f]{1,16}"))
+                    .orElseThrow(() -> new IOException("the response has no valid last_zxid"))
+                    .substring(2);
+            String ensembleId = response.headers()
+                    .firstValue("ensemble_id")
+                    .filter(id -> id.matches("[0-9a-f-]+"))
+                    .orElse(null);
+            ViewIdentity view =
+                    ViewIdentity.parse(response.headers().firstValue("view").orElse(null));
             int source = sources.indexOf(server);
-            KeptState.Head head = KeptState.read(WatchedInput.copied(WatchedInput.counted(body, new Pace(bytesPerSecond)::moved), stateDraft),
-                    begun -> sources.begin(source, begun.position(), ensembleId, view), chunk -> {});
+            KeptState.Head head = KeptState.read(
+                    WatchedInput.copied(WatchedInput.counted(body, new Pace(bytesPerSecond)::moved), stateDraft),
+                    begun -> sources.begin(source, begun.position(), ensembleId, view),
+                    chunk -> {});
             stateDraft.sync();
-            orderDraft.write(new OrderHeader(KeptState.checksumOf(stateDraft.path()), OrderHeader.BYTES, OrderHeader.NONE).encode());
+            orderDraft.write(
+                    new OrderHeader(KeptState.checksumOf(stateDraft.path()), OrderHeader.BYTES, OrderHeader.NONE)
+                            .encode());
             orderDraft.sync();
 
             Path state = to.path().resolve(BackupFiles.STATE + zxid);
             ResumeFile origin = new ResumeFile(head.timeMillis(), sources.readerId(), source, ensembleId, view);
-to.claim(state, origin);
+            to.claim(state, origin);
             stateDraft.publish(state);
             orderDraft.publish(BackupFiles.orderOf(state));
-            return new BackupWriter(to.path(), state, origin, BackupExtent.ofState(BackupFiles.zxidOf(state), head), sources);
+            return new BackupWriter(
+                    to.path(), state, origin, BackupExtent.ofState(BackupFiles.zxidOf(state), head), sources);
         }
     }
 
     static IOException nameIsTaken(Path state) {
-        return new FileAlreadyExistsException(BackupFiles.orderOf(state).toString(), null,
+        return new FileAlreadyExistsException(
+                BackupFiles.orderOf(state).toString(),
+                null,
                 "belongs to another backup that started from the same state; use a separate directory for each backup");
     }
 
@@ -83,8 +102,8 @@ to.claim(state, origin);
     }
 
     ResumeFile origin() {
-return origin;
-}
+        return origin;
+    }
 
     /** What has been fsynced. */
     BackupExtent extent() {
@@ -113,7 +132,8 @@ return origin;
     boolean advance(boolean evenIfEmpty) throws TargetException, RefusedException, InterruptedException {
         KeptOrder segment = unwritten != null ? unwritten : sources.next(extent.position());
         boolean appended = false;
-        if (segment != null && (evenIfEmpty || !segment.range().isEmpty() || System.nanoTime() - writtenNanos > IDLE_NANOS)) {
+        if (segment != null
+                && (evenIfEmpty || !segment.range().isEmpty() || System.nanoTime() - writtenNanos > IDLE_NANOS)) {
             unwritten = segment;
             order.append(segment);
             unwritten = null;

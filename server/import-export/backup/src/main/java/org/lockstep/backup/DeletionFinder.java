@@ -35,8 +35,8 @@ import org.lockstep.files.Checksums;
 @NullMarked
 final class DeletionFinder {
     static final long PAUSE_MILLIS = TimeUnit.MINUTES.toMillis(10);
-/** Tells apart the commands that somebody types into one shell. */
-private static final long SERIES_PAUSE_MILLIS = 5000;
+    /** Tells apart the commands that somebody types into one shell. */
+    private static final long SERIES_PAUSE_MILLIS = 5000;
 
     // These bound the heap. A forgotten write counts as an old one.
     private static final int RECENT_WRITES_MAX = 100_000;
@@ -65,7 +65,8 @@ private static final long SERIES_PAUSE_MILLIS = 5000;
         long endMillis;
         long znodes;
         /** The earlier series of its session that may still turn out to be routine. */
-@Nullable Series previous;
+        @Nullable
+        Series previous;
 
         long replaced;
         boolean hasEnded;
@@ -86,39 +87,42 @@ private static final long SERIES_PAUSE_MILLIS = 5000;
         Series series = latestBySession.get(session);
         if (series != null) {
             series.hasEnded = true;
-if (isCreate && ++series.replaced >= series.znodes) {
-drop(series);
-latestBySession.compute(session, (id, dropped) -> series.previous);
-}
+            if (isCreate && ++series.replaced >= series.znodes) {
+                drop(series);
+                latestBySession.compute(session, (id, dropped) -> series.previous);
+            }
         }
     }
 
     /** @param start describes this delete, in case it begins a series */
     void deleted(long session, String path, long timeMillis, boolean isTop, Supplier<Deletion.Start> start) {
         Series series = latestBySession.get(session);
-Written written = recent.remove(hash(path));
-long createdZxid = written == null ? 0 : written.createdZxid();
-if (series != null && timeMillis - series.endMillis > PAUSE_MILLIS) {
-series = null;
-}
-if (series == null || series.hasEnded || timeMillis - series.endMillis > SERIES_PAUSE_MILLIS || createdZxid > series.start.zxid()) {
-Series next = new Series(start.get());
-next.previous = series;
-series = next;
-latestBySession.put(session, series);
-open.add(series);
-}
-Series previous = series.previous;
-if (previous != null && createdZxid > previous.start.zxid() && ++previous.replaced >= previous.znodes) {
-drop(previous);
-series.previous = previous.previous;
-}
-if (written != null && openWrites < OPEN_WRITES_MAX) {
-series.writes.add(written.changedZxid());
-openWrites++;
-}
-extend(series, 1, timeMillis, isTop);
-}
+        Written written = recent.remove(hash(path));
+        long createdZxid = written == null ? 0 : written.createdZxid();
+        if (series != null && timeMillis - series.endMillis > PAUSE_MILLIS) {
+            series = null;
+        }
+        if (series == null
+                || series.hasEnded
+                || timeMillis - series.endMillis > SERIES_PAUSE_MILLIS
+                || createdZxid > series.start.zxid()) {
+            Series next = new Series(start.get());
+            next.previous = series;
+            series = next;
+            latestBySession.put(session, series);
+            open.add(series);
+        }
+        Series previous = series.previous;
+        if (previous != null && createdZxid > previous.start.zxid() && ++previous.replaced >= previous.znodes) {
+            drop(previous);
+            series.previous = previous.previous;
+        }
+        if (written != null && openWrites < OPEN_WRITES_MAX) {
+            series.writes.add(written.changedZxid());
+            openWrites++;
+        }
+        extend(series, 1, timeMillis, isTop);
+    }
 
     /** The subtree shrank while no backup was running. */
     void vanished(Deletion.Start start, long znodes, long endMillis, boolean withTop) {
@@ -136,10 +140,10 @@ extend(series, 1, timeMillis, isTop);
         }
     }
 
-private void drop(Series series) {
-open.remove(series);
-openWrites -= series.writes.size();
-}
+    private void drop(Series series) {
+        open.remove(series);
+        openWrites -= series.writes.size();
+    }
 
     /** Later zxids cannot be compared with the earlier ones. */
     void beginOtherHistory() {
@@ -180,7 +184,8 @@ openWrites -= series.writes.size();
         }
         found.addAll(deletions);
         while (found.size() > DELETIONS_MAX) {
-            found.remove(Collections.min(found.subList(0, DELETIONS_MAX / 2), Comparator.comparingLong(Deletion::znodes)));
+            found.remove(
+                    Collections.min(found.subList(0, DELETIONS_MAX / 2), Comparator.comparingLong(Deletion::znodes)));
         }
     }
 
@@ -209,16 +214,23 @@ openWrites -= series.writes.size();
     private static Deletion summarize(List<Series> all) {
         long firstZxid = all.get(0).start.zxid();
         return new Deletion(
-                all.stream().limit(PARTS_MAX).map(series -> new Deletion.Part(series.start, series.znodes)).toList(),
+                all.stream()
+                        .limit(PARTS_MAX)
+                        .map(series -> new Deletion.Part(series.start, series.znodes))
+                        .toList(),
                 all.size(),
                 all.stream().mapToLong(series -> series.znodes).sum(),
                 all.stream().mapToLong(series -> series.endMillis).max().orElseThrow(),
                 all.stream().anyMatch(series -> series.deletedTop),
-                all.stream().flatMap(series -> series.writes.stream()).filter(zxid -> zxid >= firstZxid).count());
+                all.stream()
+                        .flatMap(series -> series.writes.stream())
+                        .filter(zxid -> zxid >= firstZxid)
+                        .count());
     }
 
     /** {@link String#hashCode} alone collides for many similar names. */
     private static long hash(String path) {
-        return (long) Checksums.of(path.getBytes(StandardCharsets.UTF_8)) << Integer.SIZE | Integer.toUnsignedLong(path.hashCode());
+        return (long) Checksums.of(path.getBytes(StandardCharsets.UTF_8)) << Integer.SIZE
+                | Integer.toUnsignedLong(path.hashCode());
     }
 }

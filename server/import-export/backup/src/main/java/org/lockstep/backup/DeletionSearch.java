@@ -53,7 +53,10 @@ final class DeletionSearch {
                 DirectoryReplacement.deleteTree(work);
             }
         }
-        return new Result(finder.finish(), first == null || end == null ? null : new BackupReport.Range(first, end.moment()), problems);
+        return new Result(
+                finder.finish(),
+                first == null || end == null ? null : new BackupReport.Range(first, end.moment()),
+                problems);
     }
 
     private void begin(Path state, PastState replay, Moment start) {
@@ -62,7 +65,9 @@ final class DeletionSearch {
             first = start;
         } else if (start.zxid() > before.moment().zxid()) {
             bridgeGap(before, start, count(replay));
-        } else if (start.zxid() < before.moment().zxid() && start.timeMillis() - PastState.APPLY_LAG_MILLIS > before.moment().timeMillis()
+        } else if (start.zxid() < before.moment().zxid()
+                        && start.timeMillis() - PastState.APPLY_LAG_MILLIS
+                                > before.moment().timeMillis()
                 || start.zxid() < BackupFiles.zxidOf(before.backup())) {
             remarks.accept(state + " is of another ensemble or history than " + before.backup());
             finder.beginOtherHistory();
@@ -75,8 +80,11 @@ final class DeletionSearch {
         Moment from = before.moment();
         remarks.accept("no backup has the writes between " + from + " and " + start);
         if (znodes < before.znodes()) {
-            finder.vanished(new Deletion.Start(before.backup(), from.zxid() + 1, from.timeMillis(), "in a gap between backups"),
-                    before.znodes() - znodes, start.timeMillis(), znodes == 0);
+            finder.vanished(
+                    new Deletion.Start(before.backup(), from.zxid() + 1, from.timeMillis(), "in a gap between backups"),
+                    before.znodes() - znodes,
+                    start.timeMillis(),
+                    znodes == 0);
         }
     }
 

@@ -23,10 +23,10 @@ final class DraftFile extends OutputStream {
     private final FileChannel channel;
 
     DraftFile(Path directory) throws IOException {
-this(directory, "backup");
-}
+        this(directory, "backup");
+    }
 
-DraftFile(Path directory, String prefix) throws IOException {
+    DraftFile(Path directory, String prefix) throws IOException {
         this.directory = directory;
         try {
             path = Files.createTempFile(directory, prefix, ".part");

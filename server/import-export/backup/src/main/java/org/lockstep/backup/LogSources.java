@@ -58,35 +58,35 @@ final class LogSources implements AutoCloseable {
     }
 
     LogSources(List<SnapshotSource> servers, Consumer<String> log) {
-this(servers, UUID.randomUUID(), log);
-}
+        this(servers, UUID.randomUUID(), log);
+    }
 
-LogSources(List<SnapshotSource> servers, UUID readerId, Consumer<String> log) {
-this.readerId = readerId;
+    LogSources(List<SnapshotSource> servers, UUID readerId, Consumer<String> log) {
+        this.readerId = readerId;
         this.servers = servers;
         this.log = log;
     }
 
     /** The query parameter by which the servers recognize this backup. */
     String reader() {
-return "&reader=" + readerId;
-}
+        return "&reader=" + readerId;
+    }
 
-UUID readerId() {
-return readerId;
-}
+    UUID readerId() {
+        return readerId;
+    }
 
-int count() {
-return servers.size();
-}
+    int count() {
+        return servers.size();
+    }
 
-int indexOf(SnapshotSource server) {
-return servers.indexOf(server);
-}
+    int indexOf(SnapshotSource server) {
+        return servers.indexOf(server);
+    }
 
-/** Stops asking the servers to keep their logs, until {@link #next} is called again. */
-void suspend() {
-position = null;
+    /** Stops asking the servers to keep their logs, until {@link #next} is called again. */
+    void suspend() {
+        position = null;
     }
 
     /** Server number {@code source} is sending a state that stands at {@code from}. */

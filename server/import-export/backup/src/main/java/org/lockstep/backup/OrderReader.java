@@ -116,9 +116,9 @@ final class OrderReader implements AutoCloseable {
     }
 
     /** Where the last segment that was returned ends. */
-long offset() {
-return offset;
-}
+    long offset() {
+        return offset;
+    }
 
     /** As {@link OrderHeader#nextZxid}. */
     long nextZxid() {

@@ -27,9 +27,9 @@ final class OrderWriter implements AutoCloseable {
         return file;
     }
 
-long length() {
-return header.length();
-}
+    long length() {
+        return header.length();
+    }
 
     void append(KeptOrder segment) throws TargetException {
         byte[] bytes = segment.encode();

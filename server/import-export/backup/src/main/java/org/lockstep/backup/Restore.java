@@ -54,7 +54,8 @@ public final class Restore {
     }
 
     /** Like the constructor, but {@code source} may also be a directory of backups. */
-    public static Restore from(Path source, Point point, Progress progress, Consumer<String> remarks) throws IOException {
+    public static Restore from(Path source, Point point, Progress progress, Consumer<String> remarks)
+            throws IOException {
         Path backup = source;
         if (Files.isDirectory(source)) {
             backup = BackupChoice.choose(source, point, remarks);
@@ -107,15 +108,17 @@ public final class Restore {
      */
     public void toServer(Target server, String path, boolean dryRun, boolean deletes, Consumer<String> out)
             throws IOException {
-withSubtree(server, path, dryRun, deletes, out, SubtreeRestore::run);
-}
+        withSubtree(server, path, dryRun, deletes, out, SubtreeRestore::run);
+    }
 
-/** What to do with a subtree once it is loaded. */
-interface SubtreeAction {
-void run(SubtreeRestore subtree, SubtreeRestore.Connecting connecting) throws IOException;
-}
+    /** What to do with a subtree once it is loaded. */
+    interface SubtreeAction {
+        void run(SubtreeRestore subtree, SubtreeRestore.Connecting connecting) throws IOException;
+    }
 
-void withSubtree(Target server, String path, boolean dryRun, boolean deletes, Consumer<String> out, SubtreeAction action) throws IOException {
+    void withSubtree(
+            Target server, String path, boolean dryRun, boolean deletes, Consumer<String> out, SubtreeAction action)
+            throws IOException {
         Path work = isContinuous() ? Files.createTempDirectory("zkRestore") : null;
         try (SubtreeRestore restore =
                 new SubtreeRestore(path, dryRun, deletes, RestoreSpace.UNCHECKED, progress, out)) {

@@ -20,7 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param source the index of the server that sent the state
  */
 @NullMarked
-record ResumeFile(long startMillis, UUID reader, int source, @Nullable String ensembleId, @Nullable ViewIdentity view) {
+record ResumeFile(
+        long startMillis,
+        UUID reader,
+        int source,
+        @Nullable String ensembleId,
+        @Nullable ViewIdentity view) {
     static final String PREFIX = "resume.";
     private static final String FORMAT = "LKRESUME1";
     private static final String UNKNOWN = "-";
@@ -38,13 +43,23 @@ record ResumeFile(long startMillis, UUID reader, int source, @Nullable String en
         if (!fields.matches()) {
             return null;
         }
-        return new ResumeFile(Long.parseLong(fields.group(1)), UUID.fromString(fields.group(2)), Integer.parseInt(fields.group(3)),
-                fields.group(4).equals(UNKNOWN) ? null : fields.group(4), ViewIdentity.parse(fields.group(5)));
+        return new ResumeFile(
+                Long.parseLong(fields.group(1)),
+                UUID.fromString(fields.group(2)),
+                Integer.parseInt(fields.group(3)),
+                fields.group(4).equals(UNKNOWN) ? null : fields.group(4),
+                ViewIdentity.parse(fields.group(5)));
     }
 
     byte[] encode() {
-        String line = String.join(" ", FORMAT, Long.toString(startMillis), reader.toString(), Integer.toString(source),
-                ensembleId == null ? UNKNOWN : ensembleId, view == null ? UNKNOWN : view.text());
+        String line = String.join(
+                " ",
+                FORMAT,
+                Long.toString(startMillis),
+                reader.toString(),
+                Integer.toString(source),
+                ensembleId == null ? UNKNOWN : ensembleId,
+                view == null ? UNKNOWN : view.text());
         return (line + "\n").getBytes(StandardCharsets.ISO_8859_1);
     }
 

@@ -44,7 +44,8 @@ public final class RotatingBackup {
     }
 
     /** @param log receives messages for the operator, from several threads */
-    public RotatingBackup(List<SnapshotSource> servers, long bytesPerSecond, Duration period, int keep, Consumer<String> log) {
+    public RotatingBackup(
+            List<SnapshotSource> servers, long bytesPerSecond, Duration period, int keep, Consumer<String> log) {
         this.servers = List.copyOf(servers);
         this.bytesPerSecond = bytesPerSecond;
         this.period = period;
@@ -94,7 +95,9 @@ public final class RotatingBackup {
                 return;
             }
             if (stage == Stage.UNVERIFIED) {
-                checks.attempt("verify " + backup.entry().state() + ", so no backup is deleted", () -> verify(directory, backup));
+                checks.attempt(
+                        "verify " + backup.entry().state() + ", so no backup is deleted",
+                        () -> verify(directory, backup));
             }
             if (stage == Stage.VERIFIED && previous == null) {
                 checks.attempt("delete old backups", () -> {
@@ -129,11 +132,14 @@ public final class RotatingBackup {
     /** Without a transaction, the new backup would be the same as this one, and have its name. */
     private boolean isDue(RunningBackup backup) {
         BackupExtent extent = backup.extent();
-        return extent.hasChanges() && Math.abs(extent.last().timeMillis() - backup.entry().origin().startMillis()) >= period.toMillis();
+        return extent.hasChanges()
+                && Math.abs(extent.last().timeMillis() - backup.entry().origin().startMillis()) >= period.toMillis();
     }
 
     private void resume(RotationDirectory directory) throws IOException {
-        List<RotationDirectory.Entry> entries = directory.list().stream().filter(RotationDirectory.Entry::isComplete).toList();
+        List<RotationDirectory.Entry> entries = directory.list().stream()
+                .filter(RotationDirectory.Entry::isComplete)
+                .toList();
         if (entries.isEmpty()) {
             return;
         }
@@ -147,7 +153,10 @@ public final class RotatingBackup {
         LogSources sources = new LogSources(servers, origin.reader(), log);
         BackupWriter writer = new BackupWriter(directory.path(), newest.state(), origin, extent, sources);
         log.accept("Resuming " + order + " after " + extent.last());
-        sources.begin(origin.source() % servers.size(), extent.position(), origin.ensembleId(),
+        sources.begin(
+                origin.source() % servers.size(),
+                extent.position(),
+                origin.ensembleId(),
                 extent.view() != null ? extent.view() : origin.view());
         switchTo(new RunningBackup(writer, sources, log));
     }
@@ -158,7 +167,8 @@ public final class RotatingBackup {
         }
         LogSources sources = new LogSources(servers, log);
         try {
-            BackupWriter writer = SnapshotSource.fromAny(servers, log, server -> BackupWriter.download(server, sources, directory, bytesPerSecond));
+            BackupWriter writer = SnapshotSource.fromAny(
+                    servers, log, server -> BackupWriter.download(server, sources, directory, bytesPerSecond));
             log.accept(writer.startMessage());
             switchTo(new RunningBackup(writer, sources, log));
         } catch (IOException | InterruptedException | RuntimeException e) {

@@ -42,7 +42,10 @@ final class RotationDirectory implements BackupWriter.Destination, AutoCloseable
         lock = FileChannel.open(path.resolve("rotation.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (lock.tryLock() == null) {
-                throw new FileSystemException(path.toString(), null, "another rotating backup is using it; stop that one, or use another directory");
+                throw new FileSystemException(
+                        path.toString(),
+                        null,
+                        "another rotating backup is using it; stop that one, or use another directory");
             }
         } catch (IOException e) {
             lock.close();
@@ -90,7 +93,8 @@ final class RotationDirectory implements BackupWriter.Destination, AutoCloseable
         List<Entry> entries = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(path, ResumeFile.PREFIX + "*")) {
             for (Path file : files) {
-                Path state = path.resolve(BackupFiles.STATE + String.valueOf(file.getFileName()).substring(ResumeFile.PREFIX.length()));
+                Path state = path.resolve(
+                        BackupFiles.STATE + String.valueOf(file.getFileName()).substring(ResumeFile.PREFIX.length()));
                 ResumeFile origin = ResumeFile.beside(state).equals(file) ? ResumeFile.read(state) : null;
                 if (origin != null) {
                     entries.add(new Entry(state, origin));
@@ -119,7 +123,8 @@ final class RotationDirectory implements BackupWriter.Destination, AutoCloseable
                 log.accept("Deleted " + entry.state() + " and its transactions");
             } else if (entry.isComplete()) {
                 kept++;
-                span = Duration.ofMillis(verified.origin().startMillis() - entry.origin().startMillis());
+                span = Duration.ofMillis(
+                        verified.origin().startMillis() - entry.origin().startMillis());
             }
         }
     }
@@ -140,7 +145,8 @@ final class RotationDirectory implements BackupWriter.Destination, AutoCloseable
     }
 
     private String scratchPrefix() throws IOException {
-        return "zkVerify-" + UUID.nameUUIDFromBytes(path.toRealPath().toString().getBytes(StandardCharsets.UTF_8)) + "-";
+        return "zkVerify-" + UUID.nameUUIDFromBytes(path.toRealPath().toString().getBytes(StandardCharsets.UTF_8))
+                + "-";
     }
 
     private static void deleteMatching(Path directory, String glob) throws IOException {

@@ -67,7 +67,8 @@ final class RunningBackup {
     }
 
     private void run() {
-        try (sources; writer) {
+        try (sources;
+                writer) {
             follow();
         } catch (RefusedException e) {
             isDenied = e.isDenied();
@@ -83,7 +84,8 @@ final class RunningBackup {
         boolean isBlocked = false;
         while (entry.isComplete()) {
             End planned = end;
-            boolean isLast = planned != null && System.nanoTime() - planned.nanos() >= 0
+            boolean isLast = planned != null
+                    && System.nanoTime() - planned.nanos() >= 0
                     && extent().position().compareTo(planned.position()) >= 0;
             try {
                 hasTriedToAppend |= writer.advance(isLast);

@@ -47,8 +47,10 @@ final class SubtreeWatcher implements Watcher {
     void register() {
         StateMachine machine = replay.machine();
         machine.forEachSession(session -> machine.ephemeralsOf(session).stream()
-                .filter(path -> SubtreeRestore.isBelow(path, top)).forEach(ephemerals::add));
-        JuteReader request = new JuteReader(new JuteWriter().writeString(top).writeInt(PERSISTENT_RECURSIVE).toByteArray());
+                .filter(path -> SubtreeRestore.isBelow(path, top))
+                .forEach(ephemerals::add));
+        JuteReader request = new JuteReader(
+                new JuteWriter().writeString(top).writeInt(PERSISTENT_RECURSIVE).toByteArray());
         try {
             machine.read(OpCode.ADD_WATCH, sessionId(), SUPER_USER, request, this, new JuteWriter());
         } catch (MalformedRecordException e) {
@@ -59,21 +61,31 @@ final class SubtreeWatcher implements Watcher {
     @Override
     public void onEvent(int type, String path, long zxid) {
         Command request = replay.currentRequest();
-        if (type == EventType.NODE_CREATED && replay.machine().ephemeralsOf(request.sessionId).contains(path)) {
+        if (type == EventType.NODE_CREATED
+                && replay.machine().ephemeralsOf(request.sessionId).contains(path)) {
             ephemerals.add(path);
         }
         boolean isDelete = type == EventType.NODE_DELETED;
         boolean isEphemeral = isDelete ? ephemerals.remove(path) : ephemerals.contains(path);
-        boolean isInternal = SubtreeRestore.isBelow(path, SubtreeRestore.SYSTEM) || path.endsWith("/" + SequenceCounters.CHILD);
-if (isEphemeral || isInternal || zxid <= afterZxid) {
+        boolean isInternal =
+                SubtreeRestore.isBelow(path, SubtreeRestore.SYSTEM) || path.endsWith("/" + SequenceCounters.CHILD);
+        if (isEphemeral || isInternal || zxid <= afterZxid) {
             return;
         }
         long millis = replay.currentTimeMillis();
         if (!isDelete) {
             finder.written(request.sessionId, path, zxid, type == EventType.NODE_CREATED);
         } else if (request.opcode != OpCode.REAP_NODE || path.equals(top)) {
-            finder.deleted(request.sessionId, path, millis, path.equals(top),
-                    () -> new Deletion.Start(backup, zxid, millis, "by " + senderOf(request) + ", starting with " + ClientText.shown(path)));
+            finder.deleted(
+                    request.sessionId,
+                    path,
+                    millis,
+                    path.equals(top),
+                    () -> new Deletion.Start(
+                            backup,
+                            zxid,
+                            millis,
+                            "by " + senderOf(request) + ", starting with " + ClientText.shown(path)));
         }
     }
 

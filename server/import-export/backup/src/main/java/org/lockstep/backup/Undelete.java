@@ -28,8 +28,9 @@ public final class Undelete {
     /** How far a running backup is usually behind. */
     private static final long LAG_MILLIS = 2000;
 
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT).withZone(ZoneId.systemDefault());
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
+                    "uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
+            .withZone(ZoneId.systemDefault());
 
     private final Path backups;
     private final String path;
@@ -47,7 +48,8 @@ public final class Undelete {
     }
 
     /** @param chosenZxid the first zxid of a deletion or of one of its parts; null if there should be only one */
-    public void run(Restore.Target server, @Nullable Long chosenZxid, boolean dryRun) throws IOException, InterruptedException {
+    public void run(Restore.Target server, @Nullable Long chosenZxid, boolean dryRun)
+            throws IOException, InterruptedException {
         DeletionSearch.Result search = new DeletionSearch(path, progress, remarks).run(states());
         search.problems().forEach(remarks);
         List<Deletion> deletions = search.deletions();
@@ -61,7 +63,9 @@ public final class Undelete {
             throw new ZooKeeperDataException("found no deletion at or below " + path + " " + range
                     + "; check the path and that the backup covers the deletion, or use --subtree with --to-time");
         }
-        long zxid = chosenZxid != null ? chosenZxid : onlyCandidate(deletions).start().zxid();
+        long zxid = chosenZxid != null
+                ? chosenZxid
+                : onlyCandidate(deletions).start().zxid();
         for (int i = deletions.size() - 1; i >= 0; i--) {
             for (Deletion.Part part : deletions.get(i).parts()) {
                 if (part.start().zxid() == zxid) {
@@ -71,7 +75,8 @@ public final class Undelete {
                 }
             }
         }
-        throw new ZooKeeperDataException("no deletion begins at " + ZooKeeperData.hex(zxid) + "; give --deletion one of the listed zxids");
+        throw new ZooKeeperDataException(
+                "no deletion begins at " + ZooKeeperData.hex(zxid) + "; give --deletion one of the listed zxids");
     }
 
     private List<Path> states() throws IOException, InterruptedException {
@@ -83,7 +88,8 @@ public final class Undelete {
             throw new ZooKeeperDataException(backups + " has no continuous backup (state.ZXID), which --undelete needs;"
                     + " to restore from a snapshot, use --subtree " + path);
         }
-        long writtenMillis = BackupFiles.orderOf(states.get(states.size() - 1)).toFile().lastModified();
+        long writtenMillis =
+                BackupFiles.orderOf(states.get(states.size() - 1)).toFile().lastModified();
         if (System.currentTimeMillis() - writtenMillis < RUNNING_MILLIS) {
             Thread.sleep(LAG_MILLIS);
         }
@@ -91,16 +97,19 @@ public final class Undelete {
     }
 
     private List<Path> listStates() throws IOException {
-        return BackupChoice.statesByAge(Files.isDirectory(backups) ? BackupFiles.list(backups) : List.of(BackupFiles.startOf(backups)));
+        return BackupChoice.statesByAge(
+                Files.isDirectory(backups) ? BackupFiles.list(backups) : List.of(BackupFiles.startOf(backups)));
     }
 
     /** The newest deletion, if all others are smaller ones below a path that it then deleted. */
     private Deletion onlyCandidate(List<Deletion> deletions) {
         Deletion newest = deletions.get(deletions.size() - 1);
         List<Deletion> earlier = deletions.subList(0, deletions.size() - 1);
-        if (earlier.stream().anyMatch(other -> !newest.isComplete() || other.isComplete() || other.znodes() >= newest.znodes())) {
+        if (earlier.stream()
+                .anyMatch(other -> !newest.isComplete() || other.isComplete() || other.znodes() >= newest.znodes())) {
             throw new ZooKeeperDataException("found " + deletions.size() + " deletions at or below " + path
-                    + ", so nothing was written; choose one, such as the newest with --deletion " + ZooKeeperData.hex(newest.start().zxid()));
+                    + ", so nothing was written; choose one, such as the newest with --deletion "
+                    + ZooKeeperData.hex(newest.start().zxid()));
         }
         if (!earlier.isEmpty()) {
             remarks.accept("only the last deletion is undone; for an earlier one, run this again with --deletion ZXID");
@@ -110,11 +119,16 @@ public final class Undelete {
 
     /** Prints the newest and the largest. */
     private void list(List<Deletion> deletions) {
-        Set<Deletion> shown = new HashSet<>(deletions.subList(Math.max(0, deletions.size() - LISTED_MAX), deletions.size()));
-        deletions.stream().sorted(Comparator.comparingLong(Deletion::znodes).reversed()).limit(LISTED_MAX).forEach(shown::add);
+        Set<Deletion> shown =
+                new HashSet<>(deletions.subList(Math.max(0, deletions.size() - LISTED_MAX), deletions.size()));
+        deletions.stream()
+                .sorted(Comparator.comparingLong(Deletion::znodes).reversed())
+                .limit(LISTED_MAX)
+                .forEach(shown::add);
         deletions.stream().filter(shown::contains).forEach(this::print);
         if (shown.size() < deletions.size()) {
-            out.accept("Only the newest and the largest deletions are listed. For others, give a longer path or one state file.");
+            out.accept(
+                    "Only the newest and the largest deletions are listed. For others, give a longer path or one state file.");
         }
     }
 
@@ -124,7 +138,8 @@ public final class Undelete {
                 + ", from " + time(deletion.start().timeMillis()) + " to " + time(deletion.endMillis()));
         for (Deletion.Part part : deletion.parts()) {
             Deletion.Start start = part.start();
-            out.accept("  " + ZooKeeperData.hex(start.zxid()) + "  " + time(start.timeMillis()) + "  " + znodes(part.znodes()) + " " + start.description());
+            out.accept("  " + ZooKeeperData.hex(start.zxid()) + "  " + time(start.timeMillis()) + "  "
+                    + znodes(part.znodes()) + " " + start.description());
         }
         if (deletion.partCount() > deletion.parts().size()) {
             out.accept("  and " + (deletion.partCount() - deletion.parts().size()) + " more series of deletes");
@@ -133,18 +148,27 @@ public final class Undelete {
 
     private void warn(Deletion deletion, Deletion.Start start, BackupReport.Range searched) {
         if (deletion.laterWrites() > 0 && start.equals(deletion.start())) {
-            remarks.accept("clients wrote to " + znodes(deletion.laterWrites()) + " during the deletion; those writes are not restored");
+            remarks.accept("clients wrote to " + znodes(deletion.laterWrites())
+                    + " during the deletion; those writes are not restored");
         }
         if (start.timeMillis() - searched.first().timeMillis() < DeletionFinder.PAUSE_MILLIS) {
-            remarks.accept("the backups begin at " + time(searched.first().timeMillis()) + "; znodes that were deleted earlier are not restored");
+            remarks.accept("the backups begin at " + time(searched.first().timeMillis())
+                    + "; znodes that were deleted earlier are not restored");
         }
     }
 
-    private void restore(Restore.Target server, Deletion.Start start, boolean isComplete, boolean dryRun) throws IOException {
+    private void restore(Restore.Target server, Deletion.Start start, boolean isComplete, boolean dryRun)
+            throws IOException {
         long zxid = start.zxid() - 1;
         out.accept("The moment before the deletion is zxid " + ZooKeeperData.hex(zxid) + " in " + start.backup());
         new Restore(start.backup(), new Restore.Point(zxid, Long.MAX_VALUE), progress, remarks)
-                .withSubtree(server, path, dryRun, false, out, (subtree, connecting) -> subtree.undelete(connecting, isComplete));
+                .withSubtree(
+                        server,
+                        path,
+                        dryRun,
+                        false,
+                        out,
+                        (subtree, connecting) -> subtree.undelete(connecting, isComplete));
     }
 
     private static String znodes(long count) {

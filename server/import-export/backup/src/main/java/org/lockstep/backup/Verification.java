@@ -56,8 +56,8 @@ public final class Verification {
         for (Path file : files) {
             BackupReport report = check(file);
             if (isDirectory && report.problem() != null && BackupFiles.isGone(file)) {
-continue;
-}
+                continue;
+            }
             BackupReport.Range range = report.range();
             if (range != null && BackupFiles.hasStateName(file)) {
                 if (followedUpTo != null && followedUpTo.zxid() < range.first().zxid()) {

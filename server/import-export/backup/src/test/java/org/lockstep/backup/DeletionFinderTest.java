@@ -49,7 +49,7 @@ class DeletionFinderTest {
     @ValueSource(longs = {APP, OPERATOR})
     void anEarlierDeleteDoesNotCostTheWritesAfterIt(long session) {
         delete(OPERATOR, "/app/obsolete");
-millis += 60_000;
+        millis += 60_000;
         finder.written(APP, "/app/n7", ++zxid, false);
         deleteMany(session, "/app/n", 100);
         delete(session, "/app");

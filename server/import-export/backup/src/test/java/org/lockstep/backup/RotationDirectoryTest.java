@@ -46,8 +46,13 @@ class RotationDirectoryTest {
             directory.prune(directory.list().get(verified), 3, Duration.ofDays(1), line -> {});
         }
         assertTrue(foreign.stream().allMatch(Files::exists));
-        assertEquals(Stream.of(keptHours.split(" ")).map(hour -> path.resolve("state." + hour)).toList(),
-                BackupFiles.list(path).stream().filter(file -> !foreign.contains(file)).toList());
+        assertEquals(
+                Stream.of(keptHours.split(" "))
+                        .map(hour -> path.resolve("state." + hour))
+                        .toList(),
+                BackupFiles.list(path).stream()
+                        .filter(file -> !foreign.contains(file))
+                        .toList());
     }
 
     @Test
