@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.lockstep.backup.BackedUpServer.assertContains;
 import static org.lockstep.backup.BackedUpServer.createTree;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.apache.zookeeper.ZKUtil;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
@@ -88,6 +90,15 @@ class RotatingBackupTest {
         site.startBackup("1s", 2);
         awaitRotation();
         Await.until("two backups are left", () -> site.states().size() == 2);
+
+        // A lower --keep frees space even if the backup can neither continue nor start again.
+        site.killBackup();
+        client.addAuthInfo("digest", "alice:password".getBytes(StandardCharsets.UTF_8));
+        client.setACL("/app", ZooDefs.Ids.CREATOR_ALL_ACL, -1);
+        site.startBackup("24h", 1);
+        site.awaitLogged("Deleted ");
+        site.awaitLogged("The next backup starts in 1800 s");
+        assertContains(site.log(), "Authenticate as the super user");
     }
 
     @Test

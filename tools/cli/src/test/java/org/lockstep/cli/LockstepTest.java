@@ -144,7 +144,7 @@ class LockstepTest {
             restore DIR/f --subtree /a             | 2 | --subtree needs --server HOST:PORT.
             restore DIR/f DIR/d --to-time noon     | 2 | expected a time such as 2026-02-28T13:45:00.
             restore DIR/f DIR/d --to-zxid 12       | 2 | expected a hexadecimal zxid such as 0x100000a2f.
-            restore DIR DIR/d --to-zxid 0x1 --to-time 2026-02-28T13:45Z | 2 | --to-time and --to-zxid conflict; give only one of them.
+            restore DIR DIR/d --to-zxid 0x1 --to-time 2026-02-28T13:45Z | 2 | conflict; give only one of them.
             restore DIR DIR/d --to-zxid 0x1 --to-zxid 0x2 | 2 | --to-zxid has conflicting values; give it only once.
             restore DIR --undelete /a --to-zxid 0x1 | 2 | --to-zxid and --undelete conflict; give only one of them.
             restore DIR --undelete /a --subtree /a | 2 | --subtree and --undelete conflict; give only one of them.

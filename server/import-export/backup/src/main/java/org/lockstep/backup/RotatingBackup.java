@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.wire.IoErrors;
 
-/** Runs a series of overlapping continuous backups, verifies each, and then deletes the oldest. Retries all failures. */
+/** Runs a series of overlapping continuous backups, verifies each, and deletes the oldest. Retries all failures. */
 @NullMarked
 public final class RotatingBackup {
     private static final long POLL_MILLIS = 500;
@@ -87,39 +87,41 @@ public final class RotatingBackup {
     }
 
     private void step(RotationDirectory directory) throws InterruptedException {
-        forgetEnded();
-        RunningBackup backup = current;
-        if (backup != null) {
-            // The first segment has the digest that the state is checked against.
-            if (!backup.hasTriedToAppend()) {
-                return;
-            }
-            if (stage == Stage.UNVERIFIED) {
-                checks.attempt(
-                        "verify " + backup.entry().state() + ", so no backup is deleted",
-                        () -> verify(directory, backup));
-            }
-            if (stage == Stage.VERIFIED && previous == null) {
-                checks.attempt("delete old backups", () -> {
-                    directory.prune(backup.entry(), keep, period, log);
-                    stage = Stage.PRUNED;
-                });
-            }
-        }
-        if (backup == null || previous == null && (stage == Stage.DAMAGED || isDue(backup))) {
-            starts.attempt("start a new backup of " + servers + " yet", () -> startNext(directory));
-        }
-    }
-
-    private void forgetEnded() {
         if (previous != null && !previous.isRunning()) {
             previous = null;
         }
-        if (current != null && !current.isRunning()) {
-            if (current.isDenied()) {
+        if (current == null || !current.isRunning()) {
+            if (current != null && current.takeDenial()) {
                 postponeNextStart();
             }
-            current = null;
+            tryToStartNext(directory);
+        }
+        RunningBackup backup = current;
+        // The first segment has the digest that the state is checked against.
+        if (backup == null || backup.isRunning() && !backup.hasTriedToAppend()) {
+            return;
+        }
+        verifyAndPrune(directory, backup);
+        if (backup.isRunning() && previous == null && (stage == Stage.DAMAGED || isDue(backup))) {
+            tryToStartNext(directory);
+        }
+    }
+
+    private void tryToStartNext(RotationDirectory directory) throws InterruptedException {
+        starts.attempt("start a new backup of " + servers + " yet", () -> startNext(directory));
+    }
+
+    /** Also for a backup that has ended, because its successor may need the space. */
+    private void verifyAndPrune(RotationDirectory directory, RunningBackup backup) throws InterruptedException {
+        if (stage == Stage.UNVERIFIED) {
+            checks.attempt(
+                    "verify " + backup.entry().state() + ", so no backup is deleted", () -> verify(directory, backup));
+        }
+        if (stage == Stage.VERIFIED && previous == null) {
+            checks.attempt("delete old backups", () -> {
+                directory.prune(backup.entry(), keep, period, log);
+                stage = Stage.PRUNED;
+            });
         }
     }
 
@@ -178,7 +180,7 @@ public final class RotatingBackup {
     }
 
     private void switchTo(RunningBackup next) {
-        if (current != null) {
+        if (current != null && current.isRunning()) {
             // A restore to a time just before the new state reads this far in the old backup.
             current.endAfter(next.extent().position(), shorter(period, Duration.ofMillis(PastState.APPLY_LAG_MILLIS)));
             previous = current;

@@ -2,6 +2,7 @@ package org.lockstep.backup;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ final class RunningBackup {
 
     private volatile @Nullable End end;
     private volatile boolean hasTriedToAppend;
-    private volatile boolean isDenied;
+    private final AtomicBoolean isDenied = new AtomicBoolean();
 
     private record End(Position position, long nanos) {}
 
@@ -52,8 +53,9 @@ final class RunningBackup {
         return hasTriedToAppend;
     }
 
-    boolean isDenied() {
-        return isDenied;
+    /** True once, if it has ended because the servers denied access. */
+    boolean takeDenial() {
+        return isDenied.getAndSet(false);
     }
 
     /** Ends once {@code overlap} has passed, and the log is saved up to {@code position}. */
@@ -71,7 +73,7 @@ final class RunningBackup {
                 writer) {
             follow();
         } catch (RefusedException e) {
-            isDenied = e.isDenied();
+            isDenied.set(e.isDenied());
             log.accept(e.isGone() ? writer.gapMessage() : entry.state() + " ends here: " + e.getMessage());
         } catch (IOException e) {
             log.accept("Cannot close the log of " + entry.state() + ": " + IoErrors.reason(e));
