@@ -4,6 +4,9 @@
 # Set them only when you install: a new name means new, empty volumes.
 nameOverride: ""
 fullnameOverride: ""
+# With either override, keeps the Services from selecting the pods of another chart with that name. 'auto' needs access to the cluster.
+# With 'helm template' and Argo CD, set it to true, but not while a pod of chart 0.7.0 still runs.
+strictSelectors: auto
 
 # The number of servers. Change it with 'helm upgrade', never with 'kubectl scale'.
 replicas: 3
@@ -32,6 +35,11 @@ jvmFlags: []
 
 # Settings for zoo.cfg, which override the chart's own. See docs/settings.md.
 config: {}
+
+# The clients' Service.
+service:
+  # PreferClose sends clients to a server in their own zone while one is ready. Needs Kubernetes 1.31.
+  trafficDistribution: ""
 
 superUser:
   # A Secret with the key 'password'. If empty, the chart generates one, which needs access to the cluster:
@@ -71,6 +79,8 @@ networkPolicy:
   metricsFrom: []
   # Port 8080, which backups use. Empty means nobody.
   adminFrom: []
+  # Further rules, such as one for port 15008 in Istio's ambient mode.
+  extraIngress: []
 
 # How long a deleted pod waits for its turn to stop. Keep this far below the time that an autoscaler gives a node to drain:
 # Karpenter deletes a pod this long before that deadline, whatever the disruption budget says.
@@ -89,7 +99,7 @@ securityContext:
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
 
-# Empty means that the servers prefer different nodes.
+# Empty means that the servers prefer different nodes and zones.
 affinity: {}
 nodeSelector: {}
 tolerations: []

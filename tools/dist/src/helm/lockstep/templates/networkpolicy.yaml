@@ -8,12 +8,12 @@ metadata:
   labels: {{- include "lockstep.labels" . | nindent 4 }}
 spec:
   podSelector:
-    matchLabels: {{- include "lockstep.selector" . | nindent 6 }}
+    matchLabels: {{- include "lockstep.serverSelector" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
     - from:
         - podSelector:
-            matchLabels: {{- include "lockstep.selector" . | nindent 14 }}
+            matchLabels: {{- include "lockstep.serverSelector" . | nindent 14 }}
         - podSelector:
             matchLabels: {{- include "lockstep.jobSelector" . | nindent 14 }}
     # Both ports, because old pods still use the other one while an upgrade turns TLS on or off.
@@ -30,5 +30,8 @@ spec:
     {{- with $policy.adminFrom }}
     - ports: [{port: 8080}]
       from: {{- toYaml . | nindent 8 }}
+    {{- end }}
+    {{- with $policy.extraIngress }}
+    {{- toYaml . | nindent 4 }}
     {{- end }}
 {{- end }}

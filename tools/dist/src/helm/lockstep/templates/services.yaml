@@ -4,7 +4,10 @@ metadata:
   name: {{ include "lockstep.name" . }}
   labels: {{- include "lockstep.labels" . | nindent 4 }}
 spec:
-  selector: {{- include "lockstep.selector" . | nindent 4 }}
+  selector: {{- include "lockstep.serverSelector" . | nindent 4 }}
+  {{- with (.Values.service | default dict).trafficDistribution }}
+  trafficDistribution: {{ quote . }}
+  {{- end }}
   ports:
     {{- if include "lockstep.plaintext" . }}
     - {name: client, port: 2181}
@@ -24,7 +27,7 @@ metadata:
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {{- include "lockstep.selector" . | nindent 4 }}
+  selector: {{- include "lockstep.serverSelector" . | nindent 4 }}
   ports:
     - {name: server, port: 2888}
     - {name: election, port: 3888}
@@ -40,6 +43,6 @@ metadata:
   labels: {{- include "lockstep.labels" . | nindent 4 }}
 spec:
   clusterIP: None
-  selector: {{- include "lockstep.selector" . | nindent 4 }}
+  selector: {{- include "lockstep.serverSelector" . | nindent 4 }}
   ports:
     - {name: server, port: 2888}

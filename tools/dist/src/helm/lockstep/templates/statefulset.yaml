@@ -15,7 +15,7 @@ spec:
     matchLabels: {{- include "lockstep.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "lockstep.podLabels" (list (include "lockstep.selector" .) .Values.podLabels) | nindent 8 }}
+      labels: {{- include "lockstep.podLabels" (list (include "lockstep.serverLabels" .) .Values.podLabels) | nindent 8 }}
       annotations:
         checksum/config: {{ include (print .Template.BasePath "/configmap.yaml") . | sha256sum | quote }}
         {{- with .Values.podAnnotations }}
@@ -37,11 +37,13 @@ spec:
         {{- else }}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
+            {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
             - weight: 100
               podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
+                topologyKey: {{ . }}
                 labelSelector:
-                  matchLabels: {{- include "lockstep.selector" . | nindent 20 }}
+                  matchLabels: {{- include "lockstep.serverLabels" $ | nindent 20 }}
+            {{- end }}
         {{- end }}
       containers:
         - name: lockstep

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -25,6 +26,8 @@ class HelmChartTest {
     private static final Path MANIFEST = Build.DIST.resolve("src/kubernetes/lockstep.yaml");
     private static final String TLS =
             "tls: {enabled: true, existingSecret: certificate}, metrics: {serviceMonitor: {enabled: true}}";
+    private static final String NAMED = "fullnameOverride: zookeeper, networkPolicy: {enabled: true}";
+    private static final Map<String, String> NAMED_LABELS = Map.of("app.kubernetes.io/name", "zookeeper", "app.kubernetes.io/instance", "zk");
     private static final String POD = "spec/template/spec/";
     private static final String CONTAINER = POD + "containers/0/";
 
@@ -40,7 +43,7 @@ class HelmChartTest {
                 storage: {size: 1Ti, className: fast}, resources: {limits: {memory: 8Gi}},
                 config: {jute.maxbuffer: 10000000, admin.forceHttps: true, superUser: 'a b: "c" #$(d)'},
                 superUser: {existingSecret: mine}, disruptionBudget: {maxUnavailable: 2},
-                terminationGracePeriodSeconds: 1000000,
+                terminationGracePeriodSeconds: 1000000, service: {trafficDistribution: PreferClose},
                 tls: {enabled: true, existingSecret: certificate, clientAuth: want, allowPlaintext: true},
                 metrics: {serviceMonitor: {enabled: true, interval: 1m, labels: {release: prometheus}}},
                 podSecurityContext: {runAsUser: null}, nodeSelector: {disk: ssd}, tolerations: [{operator: Exists}],
@@ -70,6 +73,7 @@ class HelmChartTest {
         List<Node> objects = Node.parse(text);
         Node set = Node.ofKind(objects, "StatefulSet");
         assertEquals("example.org/lockstep:7", set.text(CONTAINER + "image"));
+        assertEquals("PreferClose", Node.ofKind(objects, "Service").text("spec/trafficDistribution"));
         assertEquals("8Gi", set.text(CONTAINER + "resources/limits/memory"));
         assertEquals("1Ti", set.text("spec/volumeClaimTemplates/0/spec/resources/requests/storage"));
         assertEquals("HTTPS", set.text(CONTAINER + "readinessProbe/httpGet/scheme"));
@@ -152,6 +156,59 @@ class HelmChartTest {
         }
     }
 
+    @Test
+    void strictSelectorsLeaveZooKeepersPodsAlone() throws Exception {
+        List<Node> objects = Node.parse(render(NAMED + ", strictSelectors: true"));
+        Node set = Node.ofKind(objects, "StatefulSet");
+        assertEquals(NAMED_LABELS, set.map("spec/selector/matchLabels"));
+        Map<String, String> bitnami = new HashMap<>(NAMED_LABELS);
+        bitnami.put("app.kubernetes.io/component", "zookeeper");
+        for (Map<String, String> selector : serverSelectors(objects)) {
+            assertTrue(selects(selector, set.map("spec/template/metadata/labels")), selector.toString());
+            assertFalse(selects(selector, bitnami), selector.toString());
+        }
+    }
+
+    /** Argo CD renders an upgrade like an installation, and without access to the cluster. */
+    @Test
+    void withoutAClusterThePodsOfEarlierChartsStaySelected() throws Exception {
+        List<Node> objects = Node.parse(render(NAMED));
+        serverSelectors(objects).forEach(selector -> assertEquals(NAMED_LABELS, selector));
+        List<Node> strict = Node.parse(render(NAMED + ", strictSelectors: true"));
+        assertEquals(Node.ofKind(objects, "StatefulSet"), Node.ofKind(strict, "StatefulSet"));
+    }
+
+    private static List<Map<String, String>> serverSelectors(List<Node> objects) {
+        Node policy = Node.ofKind(objects, "NetworkPolicy");
+        List<Map<String, String>> selectors = new ArrayList<>(List.of(
+                policy.map("spec/podSelector/matchLabels"),
+                policy.map("spec/ingress/0/from/0/podSelector/matchLabels"),
+                Node.ofKind(objects, "PodDisruptionBudget").map("spec/selector/matchLabels")));
+        Node.allOfKind(objects, "Service").forEach(service -> selectors.add(service.map("spec/selector")));
+        return selectors;
+    }
+
+    @Test
+    void serversPreferDifferentNodesAndZones() throws Exception {
+        for (String text : List.of(render(""), render(NAMED), Files.readString(MANIFEST))) {
+            Node set = Node.ofKind(Node.parse(text), "StatefulSet");
+            List<String> keys = new ArrayList<>();
+            for (Node term : set.list(POD + "affinity/podAntiAffinity/preferredDuringSchedulingIgnoredDuringExecution")) {
+                keys.add(term.text("podAffinityTerm/topologyKey"));
+                assertEquals(set.map("spec/template/metadata/labels"), term.map("podAffinityTerm/labelSelector/matchLabels"));
+            }
+            assertEquals(List.of("kubernetes.io/hostname", "topology.kubernetes.io/zone"), keys);
+        }
+    }
+
+    @Test
+    void theNetworkPolicyTakesFurtherRules() throws Exception {
+        String text = render("networkPolicy: {enabled: true, extraIngress: [{ports: [{port: 15008}]}]}");
+        KubernetesSchema.check(text);
+        Node policy = Node.ofKind(Node.parse(text), "NetworkPolicy");
+        assertEquals(List.of("2181", "2281", "7000", "15008"), openPorts(policy, Map.of("app", "kafka")));
+    }
+
     private static List<String> names(Stream<Node> objects) {
         return objects.map(object -> object.text("metadata/name")).toList();
     }
@@ -203,6 +260,7 @@ class HelmChartTest {
     void newerValuesMayBeMissing() throws Exception {
         String text = render("""
                 terminationGracePeriodSeconds: null, networkPolicy: null, nameOverride: null, fullnameOverride: null,
+                service: null, strictSelectors: null,
                 podLabels: null, serviceAccountName: null, shrinkJob: {podLabels: null, serviceAccountName: null}
                 """);
         Node set = Node.ofKind(Node.parse(text), "StatefulSet");
@@ -218,6 +276,7 @@ class HelmChartTest {
             replicaCount: 5                                             | replicaCount
             fullnameOverride: Zoo_Keeper                                | fullnameOverride
             podLabels: {app.kubernetes.io/name: x}                      | podLabels cannot set
+            service: {trafficDistribution: near}                        | trafficDistribution
             storage: {size: ten}                                        | size
             config: {tickTime: "1\\nskipACL=yes"}                       | tickTime
             config: {server.9: x}                                       | config.server.9 cannot be set
