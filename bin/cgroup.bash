@@ -48,6 +48,21 @@ memory_limit_bytes() {
     done | lowest_limit
 } 2>/dev/null
 
+# memory_and_swap_limit_bytes PROCESS_DIRECTORY: prints how much the process can use before it is killed, or an empty line.
+memory_and_swap_limit_bytes() {
+    local directory memory swap
+    memory=$(memory_limit_bytes "$1" hard)
+    if [[ -z $memory ]] || ! grep -q ^/ "$1/../swaps"; then
+        echo "$memory"
+        return
+    fi
+    cgroup_directories memory "$1" | while IFS= read -r directory; do
+        # v1 limits the sum, and v2 the swap alone.
+        sed -n 's/^hierarchical_memsw_limit //p' "$directory/memory.stat"
+        if read -r swap <"$directory/memory.swap.max" && [[ $swap != max ]]; then echo $((memory + swap)); fi
+    done | lowest_limit
+} 2>/dev/null
+
 # cpu_limit_millicores PROCESS_DIRECTORY: prints an empty line if there is no limit.
 cpu_limit_millicores() {
     local directory quota period

@@ -161,12 +161,12 @@ check_timeout() {
 }
 
 # check_memory OLD_PROCESS_DIRECTORY PARENT_DIRECTORY: sets RESULT and DETAIL and fails, if a new process in the parent's cgroup
-# would not fit beside the old one. Without swap, the kernel would kill the larger of the two, which is the one that serves.
+# would not fit beside the old one. The kernel would kill the larger of the two, which is the one that serves.
 check_memory() {
     local limit used
-    limit=$(memory_limit_bytes "$1" hard)
-    [[ -n $limit && $(<"$1/cgroup") == "$(<"$2/cgroup")" ]] && ! grep -qs ^/ "$1/../swaps" || return 0
-    limit=$((limit >> 20)) used=$(awk '$1 == "RssAnon:" { print int($2 / 1024) }' "$1/status")
+    limit=$(memory_and_swap_limit_bytes "$1")
+    [[ -n $limit && $(<"$1/cgroup") == "$(<"$2/cgroup")" ]] || return 0
+    limit=$((limit >> 20)) used=$(awk '/^(RssAnon|VmSwap):/ { sum += $2 } END { print int(sum / 1024) }' "$1/status")
     ((used + SUCCESSOR_MIB > limit)) || return 0
     RESULT=failed
     DETAIL="the server uses $used of $limit MiB, and a second process needs $SUCCESSOR_MIB MiB or more;"

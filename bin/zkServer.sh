@@ -163,6 +163,9 @@ build_command() {
     # shellcheck disable=SC2206
     local -a users=($SERVER_JVMFLAGS ${JVMFLAGS:-})
     find_limit_flags "$(cpu_limit_millicores /proc/self)" "$(memory_limit_bytes /proc/self)"
+    # The server warns if the limits in these directories change.
+    LOCKSTEP_CGROUPS=$({ cgroup_directories cpu /proc/self; cgroup_directories memory /proc/self; } 2>/dev/null)
+    export LOCKSTEP_CGROUPS
     CMD=("$JAVA" "${flags[@]}" "${JMX_FLAGS[@]}" -cp "$CLASSPATH" "${users[@]}" "${LIMIT_FLAGS[@]}" "$ZOOMAIN" "$CFG")
 }
 

@@ -68,6 +68,7 @@ public final class Main {
             ResourceLimits limits = ResourceLimits.ofThisProcess();
             limits.summary().ifPresent(summary -> LOG.info("Limited to {}", summary));
             limits.heapWarning().ifPresent(LOG::warn);
+            LimitWatch.start(LOG::warn);
             FilterProbe.run();
             NativeLibraries.loadFromDataDirectory(config).ifPresent(LOG::info);
             FatalHandler halt = haltOnFailure();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record ResourceLimits(long millicores, long mebibytes, String flags) {
-    private static final long UNLIMITED = Long.MAX_VALUE;
+    static final long UNLIMITED = Long.MAX_VALUE;
 
     public static ResourceLimits ofThisProcess() {
         return new ResourceLimits(
@@ -23,16 +23,20 @@ public record ResourceLimits(long millicores, long mebibytes, String flags) {
 
     /** Empty if there are no limits. */
     public Optional<String> summary() {
-        StringJoiner limits = new StringJoiner(" and ");
+        return millicores == UNLIMITED && mebibytes == UNLIMITED
+                ? Optional.empty()
+                : Optional.of(amounts() + "; JVM flags added: " + (flags.isEmpty() ? "none" : flags));
+    }
+
+    String amounts() {
+        StringJoiner limits = new StringJoiner(" and ").setEmptyValue("none");
         if (millicores != UNLIMITED) {
             limits.add(millicores + " millicores");
         }
         if (mebibytes != UNLIMITED) {
             limits.add(mebibytes + " MiB");
         }
-        return limits.length() == 0
-                ? Optional.empty()
-                : Optional.of(limits + "; JVM flags added: " + (flags.isEmpty() ? "none" : flags));
+        return limits.toString();
     }
 
     Optional<String> heapWarning() {

@@ -104,6 +104,25 @@ class LimitFlagsTest {
         assertEquals("fits", bash("", check.formatted("elsewhere")));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            memory.swap.max | max                                          | fits
+            memory.swap.max | 0                                            | failed
+            memory.swap.max | 1048576                                      | failed
+            memory.swap.max | 104857600                                    | fits
+            memory.stat     | hierarchical_memsw_limit 402653184           | failed
+            memory.stat     | hierarchical_memsw_limit 9223372036854771712 | fits
+            """)
+    void aHandoverCountsOnlyTheSwapThatTheCgroupAllows(String file, String content, String expected) throws Exception {
+        write("swaps", "Filename Type Size Used Priority", "/swapfile file 1048572 0 -2");
+        write("1/cgroup", "0::/service");
+        write("1/mountinfo", mount("/", "fs", "cgroup2 cgroup rw"));
+        write("1/status", "RssAnon: " + (321 << 10) + " kB");
+        write("fs/service/memory.max", Integer.toString(384 << 20));
+        write("fs/" + file, content);
+        assertEquals(expected, bash("", ". ./restart.bash; check_memory \"$1/1\" \"$1/1\" && echo fits || echo \"$RESULT\""));
+    }
+
     private String limits() throws Exception {
         return bash("", "echo \"$(cpu_limit_millicores \"$1\");$(memory_limit_bytes \"$1\")\"");
     }
