@@ -65,7 +65,9 @@ build() {
 
 collect_packages() {
     cp tools/dist/target/*.{tar.gz,deb,tgz} "$output"
-    cp tools/dist/target/bom.json "$output/lockstep-$version.cdx.json"
+    # The plugin names the SBOM's root after the Maven module.
+    sed -e 's/"name" : "dist"/"name" : "lockstep"/' -e 's,/org\.lockstep/dist@,/org.lockstep/lockstep@,' \
+        tools/dist/target/bom.json >"$output/lockstep-$version.cdx.json"
     {
         echo "Lockstep $version (commit $commit)"
         "${JAVA_HOME:+$JAVA_HOME/bin/}java" --version | grep Runtime
@@ -108,6 +110,8 @@ report() {
     { [[ -s LICENSE ]] && grep -q '<licenses>' pom.xml; } || echo "Missing: a licence. Add the file LICENSE, and <licenses> to pom.xml."
     # Deeper elements, such as a licence, have URLs too.
     grep -q '^  <url>' pom.xml || echo "Missing: a project URL. Add <url> to pom.xml."
+    grep -q '<developers>' pom.xml || echo "Missing: the developers, which Maven Central requires. Add <developers> to pom.xml."
+    grep -q '<scm[ >]' pom.xml || echo "Missing: the source repository, which Maven Central requires. Add <scm> to pom.xml."
     [[ -s SECURITY.md ]] || echo "Missing: a security contact. Add the file SECURITY.md."
     ! grep -q '^Maintainer:.*@localhost' tools/dist/src/deb/control/control ||
         echo "Missing: the Debian package's maintainer. Replace the placeholder in tools/dist/src/deb/control/control."

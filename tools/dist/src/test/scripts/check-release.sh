@@ -63,6 +63,8 @@ expect_present_or_reported() {
 missing_details_are_reported() {
     expect_present_or_reported "a licence" test -s "$home/LICENSE"
     expect_present_or_reported "a security contact" test -s "$home/SECURITY.md"
+    expect_present_or_reported "the developers" grep '<developer>' "$release/maven/org/lockstep/lockstep/$version/lockstep-$version.pom"
+    expect_present_or_reported "the source repository" jq -e 'any(.metadata.component.externalReferences[]?; .type == "vcs")' "$library-cyclonedx.json"
     expect_present_or_reported "a project URL" jq -e 'any(.metadata.component.externalReferences[]?; .type == "website")' "$library-cyclonedx.json"
 }
 
@@ -89,6 +91,8 @@ expect_in_sbom() {
 
 the_sboms_list_the_bundled_jars() {
     local sbom=$release/lockstep-$version.cdx.json jars=("$home"/lib/{,cli/}*.jar)
+    jq -e '.metadata.component as $root | $root.name == "lockstep" and any(.dependencies[]; .ref == $root.purl)' "$sbom" >/dev/null ||
+        fail "the root of $sbom is not lockstep"
     expect_in_sbom "$sbom" "${jars[@]}"
     [[ $(jq '.components | length' "$sbom") == "${#jars[@]}" ]] || fail "$sbom lists jars that the tarball lacks"
     expect_in_sbom "$library-cyclonedx.json" "$home"/lib/{lockstep-server,lmdbjava-*,netty-buffer-*}.jar
