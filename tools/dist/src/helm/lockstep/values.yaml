@@ -65,6 +65,29 @@ metrics:
     interval: 15s
     labels: {}
 
+# A pod that takes continuous backups to a volume of its own.
+backup:
+  enabled: false
+  # How often a new backup starts: a whole number with s, m, h or d.
+  rotate: 24h
+  # How many backups to keep.
+  keep: 7
+  # The claim outlives the release. It must hold keep + 1 backups, each with the state and the writes of one period.
+  storage:
+    size: 20Gi
+    # Empty means the cluster's default.
+    className: ""
+  # The limit leaves memory for a restore in the same pod.
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 1Gi}
+  podAnnotations: {}
+  podLabels: {}
+  # Such as ZK_CLIENT_HEAP, or a trust store of your own.
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+
 # Lets a node drain evict only one server at a time.
 disruptionBudget:
   enabled: true
@@ -77,7 +100,7 @@ networkPolicy:
   clientsFrom: []
   # Port 7000. Empty means everybody.
   metricsFrom: []
-  # Port 8080, which backups use. Empty means nobody.
+  # Port 8080, which backups use. Empty means only the chart's own pods.
   adminFrom: []
   # Further rules, such as one for port 15008 in Istio's ambient mode.
   extraIngress: []

@@ -57,6 +57,20 @@ app.kubernetes.io/name: {{ include "lockstep.appName" . }}-shrink
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
+{{- define "lockstep.backupSelector" -}}
+app.kubernetes.io/name: {{ include "lockstep.appName" . }}-backup
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* Not empty if the backup is enabled. */}}
+{{- define "lockstep.hasBackup" -}}
+{{ if (.Values.backup | default dict).enabled }}true{{ end }}
+{{- end }}
+
+{{- define "lockstep.adminScheme" -}}
+{{ eq (toString (get .Values.config "admin.forceHttps")) "true" | ternary "https" "http" }}
+{{- end }}
+
 {{/* Takes a selector and the user's labels. */}}
 {{- define "lockstep.podLabels" -}}
 {{- $selector := first . -}}
@@ -88,7 +102,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ include "lockstep.name" . }}.{{ include "lockstep.domain" . }}:{{ .Values.tls.enabled | ternary 2281 2181 }}
 {{- end }}
 
-{{/* What the servers and the Job share. */}}
+{{/* What the servers, the Job and the backup share. */}}
 {{- define "lockstep.pod" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false

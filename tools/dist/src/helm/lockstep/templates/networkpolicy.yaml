@@ -16,6 +16,12 @@ spec:
             matchLabels: {{- include "lockstep.serverSelector" . | nindent 14 }}
         - podSelector:
             matchLabels: {{- include "lockstep.jobSelector" . | nindent 14 }}
+    {{- if include "lockstep.hasBackup" . }}
+    - ports: [{port: 2181}, {port: 2281}, {port: 8080}]
+      from:
+        - podSelector:
+            matchLabels: {{- include "lockstep.backupSelector" . | nindent 14 }}
+    {{- end }}
     # Both ports, because old pods still use the other one while an upgrade turns TLS on or off.
     - ports: [{port: 2181}, {port: 2281}]
       {{- with $policy.clientsFrom }}

@@ -8,11 +8,11 @@ metadata:
   name: {{ include "lockstep.name" . }}
   labels: {{- merge (dict) .Values.metrics.serviceMonitor.labels (include "lockstep.labels" . | fromYaml) | toYaml | nindent 4 }}
 spec:
-  # The headless Service also lists servers that are not ready.
+  # These headless Services also list pods that are not ready. Each becomes a job of its own.
   selector:
-    matchLabels:
-      {{- include "lockstep.selector" . | nindent 6 }}
-      app.kubernetes.io/component: servers
+    matchLabels: {{- include "lockstep.selector" . | nindent 6 }}
+    matchExpressions:
+      - {key: app.kubernetes.io/component, operator: In, values: [servers, backup]}
   endpoints:
     - port: metrics
       path: /metrics

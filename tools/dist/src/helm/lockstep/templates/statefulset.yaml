@@ -1,6 +1,5 @@
 {{- $name := include "lockstep.name" . }}
-{{- $https := eq (toString (get .Values.config "admin.forceHttps")) "true" }}
-{{- $scheme := $https | ternary ", scheme: HTTPS" "" }}
+{{- $scheme := eq (include "lockstep.adminScheme" .) "https" | ternary ", scheme: HTTPS" "" }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -73,7 +72,7 @@ spec:
           lifecycle:
             preStop:
               exec:
-                command: [/wait-until-stoppable.sh, {{ $https | ternary "https" "http" }}, {{ $name }}-ready.{{ include "lockstep.domain" . }}]
+                command: [/wait-until-stoppable.sh, {{ include "lockstep.adminScheme" . }}, {{ $name }}-ready.{{ include "lockstep.domain" . }}]
           startupProbe:
             httpGet: {path: /health/live, port: admin{{ $scheme }}}
             periodSeconds: 2

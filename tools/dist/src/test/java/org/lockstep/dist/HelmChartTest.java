@@ -115,16 +115,53 @@ class HelmChartTest {
                 Node.ofKind(objects, "PodDisruptionBudget").map("spec/selector/matchLabels"))) {
             assertTrue(selects(selector, server) && !selects(selector, hook), selector.toString());
         }
+        assertEquals(List.of("7000"), scrapedPorts(objects));
+    }
+
+    private static List<String> scrapedPorts(List<Node> objects) {
         Node monitor = Node.ofKind(objects, "ServiceMonitor");
-        List<Node> scraped = services.stream()
+        Node oneOf = monitor.at("spec/selector/matchExpressions/0");
+        return Node.allOfKind(objects, "Service").stream()
                 .filter(service -> selects(monitor.map("spec/selector/matchLabels"), service.map("metadata/labels")))
+                .filter(service -> oneOf.list("values").contains(new Node(service.map("metadata/labels").get(oneOf.text("key")))))
+                .map(service -> service.named("spec/ports", monitor.text("spec/endpoints/0/port")).text("port"))
+                .sorted()
                 .toList();
-        assertEquals(1, scraped.size());
+    }
+
+    @Test
+    void theBackupReachesEveryServerButIsNotTakenForOne() throws Exception {
+        String text = render(TLS + """
+                , replicas: 2, config: {admin.forceHttps: true},
+                networkPolicy: {enabled: true, clientsFrom: [{podSelector: {matchLabels: {app: kafka}}}]},
+                backup: {enabled: true, rotate: 6h, keep: 3, storage: {size: 1Ti, className: slow},
+                  podLabels: {a: b}, podAnnotations: {c: d}, extraEnv: [{name: A, value: b}],
+                  extraVolumes: [{name: e, emptyDir: {}}], extraVolumeMounts: [{name: e, mountPath: /e}]}
+                """);
+        KubernetesSchema.check(text);
+        List<Node> objects = Node.parse(text);
+        Node backup = Node.ofKind(objects, "Deployment");
+        String server = "https://zk-lockstep-%d.zk-lockstep-servers.test.svc.cluster.local:8080";
         assertEquals(
-                "7000",
-                scraped.get(0)
-                        .named("spec/ports", monitor.text("spec/endpoints/0/port"))
-                        .text("port"));
+                List.of("--follow", "--server=" + server.formatted(0) + "," + server.formatted(1), "--to=/backups", "--rotate=6h", "--keep=3", "--metrics=0.0.0.0:7001"),
+                backup.list(CONTAINER + "args").stream().map(Node::text).toList());
+        Map<String, String> labels = backup.map("spec/template/metadata/labels");
+        assertEquals(List.of("2181", "2281", "8080", "7000"), openPorts(Node.ofKind(objects, "NetworkPolicy"), labels));
+        assertEquals(
+                List.of("zk-lockstep-backup"),
+                names(Node.allOfKind(objects, "Service").stream().filter(service -> selects(service.map("spec/selector"), labels))));
+        assertEquals(List.of("7000", "7001"), scrapedPorts(objects));
+        Node claim = Node.ofKind(objects, "PersistentVolumeClaim");
+        assertEquals("1Ti", claim.text("spec/resources/requests/storage"));
+        assertEquals("slow", claim.text("spec/storageClassName"));
+    }
+
+    @Test
+    void theBackupHasTheSameDefaultsWithReusedValues() throws Exception {
+        String values = "superUser: {existingSecret: mine}, metrics: {enabled: false}, backup: {enabled: true%s}";
+        String text = render(values.formatted(""));
+        assertTrue(KubernetesSchema.check(text).contains("Deployment"));
+        assertEquals(text, render(values.formatted(", rotate: null, keep: null, storage: null, resources: null, podLabels: null")));
     }
 
     @Test
@@ -260,7 +297,7 @@ class HelmChartTest {
     void newerValuesMayBeMissing() throws Exception {
         String text = render("""
                 terminationGracePeriodSeconds: null, networkPolicy: null, nameOverride: null, fullnameOverride: null,
-                service: null, strictSelectors: null,
+                backup: null, service: null, strictSelectors: null,
                 podLabels: null, serviceAccountName: null, shrinkJob: {podLabels: null, serviceAccountName: null}
                 """);
         Node set = Node.ofKind(Node.parse(text), "StatefulSet");
@@ -277,6 +314,8 @@ class HelmChartTest {
             fullnameOverride: Zoo_Keeper                                | fullnameOverride
             podLabels: {app.kubernetes.io/name: x}                      | podLabels cannot set
             service: {trafficDistribution: near}                        | trafficDistribution
+            backup: {rotate: daily}                                     | rotate
+            backup: {keep: 0}                                           | keep
             storage: {size: ten}                                        | size
             config: {tickTime: "1\\nskipACL=yes"}                       | tickTime
             config: {server.9: x}                                       | config.server.9 cannot be set

@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# Runs 'lockstep backup' with the given arguments. The TLS settings also serve a restore in this pod.
+set -eu
+
+if [[ -f /run/secrets/tls/tls.key ]]; then
+    sha256sum /run/secrets/tls/{tls,ca}.crt >/tmp/certificates.sha256
+    (umask 077 && awk 1 /run/secrets/tls/tls.key /run/secrets/tls/tls.crt >/tmp/keystore.pem)
+    printf 'zookeeper.ssl.%s\n' keyStore.location=/tmp/keystore.pem trustStore.location=/run/secrets/tls/ca.crt \
+        trustStore.type=PEM >/tmp/client.properties
+fi
+exec lockstep backup "$@"
