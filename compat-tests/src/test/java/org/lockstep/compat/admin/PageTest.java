@@ -130,7 +130,10 @@ class PageTest {
         try (Browser browser = new Browser(profile)) {
             browser.open("http://127.0.0.1:" + port + "/");
             browser.await("document.getElementById('state')?.textContent == 'standalone'");
-            browser.await("document.querySelectorAll('#latencies .row').length == 9");
+            String charts = "[...document.querySelectorAll('.plot .chart')].filter(chart => chart.checkVisibility())";
+            browser.await(charts + ".map(chart => chart.clientHeight > 150).join() == 'true,true'");
+            browser.run("document.querySelector('summary').click()");
+            browser.await(charts + ".length == 9");
             for (int i = 0; i < 100; i++) {
                 client.exists(path, false);
             }
@@ -195,7 +198,11 @@ class PageTest {
             assertEquals("", browser.run("document.body.innerText.match(/leader|follower/)?.[0] ?? ''").asText());
             assertEquals(List.of("badge", "frame"), green(browser));
 
+            assertEquals("good, badge good", asStandby(browser, "pinned"));
+            assertEquals("warn, badge warn", asStandby(browser, "stalled"));
+
             ensemble.server(2).kill();
+            browser.await("document.querySelector('.group:not(.view) .server span.bad')?.textContent == 'down'");
             for (int memberOrObserver : List.of(ports.get(0), ports.get(3))) {
                 browser.open("http://127.0.0.1:" + memberOrObserver + "/");
                 browser.await("location.port == " + memberOrObserver + " && document.querySelectorAll('.view .server').length == 2"
@@ -207,6 +214,18 @@ class PageTest {
             browser.await(healthy + " && document.querySelectorAll('.view .server').length == 3");
             assertEquals(List.of("badge", "frame"), green(browser));
         }
+    }
+
+    /** The classes of a standby's role and of the badge. A server that really stalls may rejoin between two of the page's requests. */
+    private static String asStandby(Browser browser, String reason) throws Exception {
+        return browser.run("""
+                ask('page/status?after=0').then(status => {
+                    const standby = {...status.servers[2], state: 'standby', in_view: false, standby: {reason: '%s', why: ''}};
+                    status.servers = [status.servers[0], standby];
+                    showHealth(status);
+                    showEnsemble(status);
+                    return document.querySelector('.why').previousSibling.className + ', ' + byId('state').className;
+                })""".formatted(reason)).textValue();
     }
 
     private static void create(String path, String data) throws Exception {

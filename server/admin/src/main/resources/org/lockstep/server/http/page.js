@@ -8,17 +8,21 @@ const ASK_MILLIS = 1000;
 const BUSY_PATHS = 8;
 const BUSY_OTHERS = 5;
 const ANSWER_MILLIS_MAX = 5000;
-const MEASURED = {
-    'reads': ['Reads', 'request to reply'],
-    'writes': ['Writes', 'request to reply'],
-    'write.decode': ['Decode', 'read and parse'],
-    'write.queue': ['Queue', 'wait to be sent'],
-    'write.secure': ['Log write', 'on this server'],
-    'write.stable': ['Replicate', 'wait for the others'],
-    'write.apply': ['Apply', 'update the znodes'],
-    'write.reply': ['Reply', 'write to sockets'],
-    'log.flush': ['Fsync', 'of the log'],
+const REQUESTS = ['reads', 'writes'];
+/** What a write is doing, and what to check if that is slow. */
+const STAGES = {
+    'write.decode': ['Reading the request', 'request sizes, CPU'],
+    'write.queue': ['Waiting for a log position', 'load, view changes'],
+    'write.secure': ['Writing to this server’s log', 'this server’s disk'],
+    'write.stable': ['Waiting for the other servers', 'their disks, the network'],
+    'write.apply': ['Updating the znodes', 'request sizes, free memory'],
+    'write.reply': ['Sending the reply', 'CPU, number of clients'],
+    'log.flush': ['One fsync of the log', 'this server’s disk'],
 };
+/** The JSON has ZooKeeper's modes, for monitors. The page uses the words of 'lockstep status'. */
+const ROLES = {leader: 'member', follower: 'member', missing: 'down'};
+/** Any other reason for a standby needs attention. */
+const HEALTHY_STANDBYS = ['pinned', 'distant'];
 const STATES = {
     'leader': 'good', 'follower': 'good', 'observer': 'good', 'standby': 'good', 'standalone': 'good', 'catching up': 'warn',
     'read-only': 'warn', 'suspected': 'bad', 'missing': 'bad', 'disk full': 'bad', 'not serving': 'bad', 'unknown': 'dim',
@@ -51,9 +55,12 @@ function latency(micros) {
 
 // --- the ensemble, and this server
 
-/** The JSON has ZooKeeper's modes, for monitors. Lockstep has no leader. */
 function roleOf(state) {
-    return state === 'leader' || state === 'follower' ? 'member' : state;
+    return ROLES[state] ?? state;
+}
+
+function isUnhealthyStandby(server) {
+    return Boolean(server.standby) && !HEALTHY_STANDBYS.includes(server.standby.reason);
 }
 
 function showState(text, kind) {
@@ -67,19 +74,20 @@ function isUnavailable(server) {
     return server.state === 'unknown' ? !server.figures : STATES[server.state] !== 'good';
 }
 
-/** The badge and the frame around the view are green only while every configured server is available. */
+/** The badge and the frame around the view are green only while every configured server is healthy. */
 function showHealth(status) {
     const servers = status.servers ?? [];
     const unavailable = servers.filter(isUnavailable).length;
     const mode = status.mode ?? 'starting';
+    const degraded = unavailable > 0 || servers.some(isUnhealthyStandby);
     const kind = STATES[mode] ?? 'warn';
     const role = roleOf(servers.find(server => server.id === status.id)?.state ?? mode);
-    document.body.classList.toggle('degraded', unavailable > 0);
+    document.body.classList.toggle('degraded', degraded);
     if (kind === 'good' && unavailable > 0) {
         showState(role + ' · ' + unavailable + ' of ' + servers.length + ' servers unavailable', 'warn');
     } else {
         const standbys = servers.filter(server => server.standby).length;
-        showState(standbys > 0 ? role + ' · ' + standbys + ' on standby' : role, kind);
+        showState(standbys > 0 ? role + ' · ' + standbys + ' on standby' : role, kind === 'good' && degraded ? 'warn' : kind);
     }
 }
 
@@ -101,9 +109,10 @@ function serverFigures(figures) {
 
 function serverTile(server, own) {
     const name = element('b', {}, String(server.id));
+    const kind = isUnhealthyStandby(server) ? 'warn' : STATES[server.state] ?? 'dim';
     const tile = element('div', {class: 'server' + (server.id === own ? ' self' : '')}, name,
         server.id === own ? element('small', {class: 'dim'}, 'this server') : '',
-        element('span', {}, server.host), element('span', {class: STATES[server.state] ?? 'dim'}, roleOf(server.state)));
+        element('span', {}, server.host), element('span', {class: kind}, roleOf(server.state)));
     if (server.standby) {
         tile.append(element('span', {class: 'why dim'}, 'because ' + server.standby.why));
     }
@@ -263,13 +272,22 @@ function makeCharts(names) {
     charts.writes = element('output', {class: 'p99'});
     byId('rates').replaceChildren(element('div', {class: 'rate'},
         element('p', {}, element('span', {}, 'Reads ', charts.reads), element('span', {}, 'Writes ', charts.writes)), charts.rates));
-    charts.rows = names.map(name => {
-        const [title, meaning] = MEASURED[name] ?? [name, ''];
-        const row = {name, chart: chart('first', 'second'), p50: element('output', {class: 'p50'}), p99: element('output', {class: 'p99'})};
-        byId('latencies').append(element('div', {class: 'row'}, element('span', {}, title, element('small', {}, meaning)),
-            row.chart, row.p50, row.p99));
-        return row;
-    });
+    charts.requests = REQUESTS.map(latencyChart);
+    charts.requests.forEach(row => byId(row.name).append(row.numbers, row.plot));
+    charts.stages = names.filter(name => name in STAGES).map(latencyChart);
+    byId('stages').append(...charts.stages.map(row => {
+        const [title, causes] = STAGES[row.name];
+        return element('div', {}, element('h3', {}, title, element('small', {}, 'If slow, check: ' + causes)), row.numbers, row.plot);
+    }));
+}
+
+function latencyChart(name) {
+    const row = {name, chart: chart('first', 'second'), ticks: element('div', {class: 'ticks'}), p50: element('output'), p99: element('output')};
+    row.numbers = element('p', {class: 'numbers'},
+        element('span', {class: 'p50'}, row.p50, ' median'), element('span', {class: 'p99'}, row.p99, ' 99th percentile'));
+    row.plot = element('div', {class: 'plot'}, row.ticks, row.chart,
+        element('p', {class: 'axis'}, element('span', {}, '5 minutes ago'), element('span', {}, 'now')));
+    return row;
 }
 
 function drawRates(now) {
@@ -286,28 +304,30 @@ function drawRates(now) {
 }
 
 /** All rows have the same scale, by powers of ten: what is slow stands high. */
-function drawLatencies(now) {
-    const all = samples.flatMap(sample => charts.rows.flatMap(row => [sample[row.name].p50, sample[row.name].p99]))
+function drawLatencies(rows, now) {
+    const all = samples.flatMap(sample => rows.flatMap(row => [sample[row.name].p50, sample[row.name].p99]))
         .filter(micros => micros !== null).map(micros => Math.log10(micros || BELOW_MILLI));
     const low = Math.floor(Math.min(2, ...all));
     const high = Math.ceil(Math.max(4, ...all));
     const height = micros => micros === null ? null : (Math.log10(micros || BELOW_MILLI) - low) / (high - low);
-    const grid = 'M0 ' + (96 - 92 * height(1000)).toFixed(1) + 'H' + SECONDS;
-    for (const row of charts.rows) {
+    const ticks = Array.from({length: high - low + 1}, (_, i) => 10 ** (high - i));
+    const grid = ticks.map(micros => 'M0 ' + (96 - 92 * height(micros)).toFixed(1) + 'H' + SECONDS).join('');
+    for (const row of rows) {
         draw(row.chart, 'first', samples.map(sample => height(sample[row.name].p50)));
         draw(row.chart, 'second', samples.map(sample => height(sample[row.name].p99)));
         row.chart.querySelector('.grid').setAttribute('d', grid);
+        row.ticks.replaceChildren(...ticks.map(micros => element('span', {}, latency(micros))));
         drawRule(row.chart);
         row.p50.textContent = latency(now[row.name].p50);
         row.p99.textContent = latency(now[row.name].p99);
     }
-    byId('decades').textContent = 'log scale: ' + latency(10 ** low) + ' to ' + latency(10 ** high) + ', line at 1 ms';
 }
 
 function drawSamples() {
     if (samples.length > 0) {
         drawRates(pointed());
-        drawLatencies(pointed());
+        drawLatencies(charts.requests, pointed());
+        drawLatencies(charts.stages, pointed());
     }
 }
 
@@ -325,7 +345,7 @@ function takeSamples(names, fresh) {
         samples.push(sample);
     }
     samples = samples.filter(sample => sample.time > samples.at(-1).time - SECONDS * 1000);
-    if (!charts.rows && names) {
+    if (!charts.rates && names) {
         makeCharts(names);
     }
     drawSamples();
