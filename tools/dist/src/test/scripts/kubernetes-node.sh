@@ -107,7 +107,7 @@ apiVersion: v1
 kind: PersistentVolume
 metadata: {name: volume-$number}
 spec:
-  capacity: {storage: 10Gi}
+  capacity: {storage: 20Gi}
   accessModes: [ReadWriteOnce]
   local: {path: $STATE/volumes/$number}
   nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}]}}

@@ -387,6 +387,144 @@ scenario_weights() {
     stop_clients
 }
 
+# leads_to SERVICE STATEFULSET: whether the Service lists those three pods, and no others.
+leads_to() {
+    [[ $(kubectl get endpointslices --selector "kubernetes.io/service-name=$1" --output 'jsonpath={..targetRef.name}' |
+        xargs -n 1 | sort | xargs) == "$2-0 $2-1 $2-2" ]]
+}
+
+selects_role() { [[ $(kubectl get service "$name" --output 'jsonpath={.spec.selector}') == *lockstep/role* ]]; }
+
+migrate() { kubectl exec -i zookeeper-0 -- env JVMFLAGS=-Xmx256m lockstep migrate "$@" --server localhost:2191; }
+
+# Takes the steps of docs/migration.md.
+scenario_migration() {
+    local service ordinal followers=() gone=''
+    name=zookeeper
+    cp -r "$scripts/parent-chart" .
+    mkdir parent-chart/charts
+    cp -r "$CHART" parent-chart/charts
+    helm install app parent-chart --set "zookeeper.image=$(sed -n 's/^ *image: //p' "$MANIFEST")" >/dev/null
+    helm upgrade app parent-chart --reset-then-reuse-values --set lockstep.enabled=true,lockstep.config.clientPortUntilTakeover=2191 >/dev/null
+    kubectl rollout status --timeout 3m statefulset/app-zookeeper statefulset/zookeeper
+    for service in zookeeper{,-servers,-ready}; do await "$service leads only to Lockstep" leads_to "$service" zookeeper; done
+    leads_to app-zookeeper app-zookeeper
+    start_clients "app-$(address),$(address)"
+    name=app-zookeeper zk_cli create /hello world 2>&1 | grep Created
+
+    say copy
+    migrate --from app-zookeeper:2181 </dev/null &
+    await "the trees are equal" migrate status </dev/null
+
+    say cut over
+    kubectl delete statefulset app-zookeeper --cascade=orphan
+    for ordinal in 0 1 2; do
+        if kubectl exec "app-zookeeper-$ordinal" -- zkServer.sh status | grep follower; then
+            followers+=("app-zookeeper-$ordinal")
+            gone+=,$((ordinal + 1))
+        fi
+    done
+    ((${#followers[@]} == 2))
+    # shellcheck disable=SC2094
+    {
+        await "the cutover waits" grep -qs 'Stopping the old servers' cutover.log
+        kubectl delete pod "${followers[@]}" >&2
+        echo
+    } | migrate cutover --gone "${gone#,}" --stop 'read line' | tee cutover.log
+    grep -q 'Cutover completed' cutover.log
+    await_writes
+
+    say remove ZooKeeper
+    kubectl delete pod --selector app.kubernetes.io/instance=app,app.kubernetes.io/component=zookeeper
+    helm upgrade app parent-chart --reset-values --set zookeeper.enabled=false,lockstep.enabled=true >/dev/null
+    settle 3
+    zk_cli get /hello 2>/dev/null | grep world
+    assert_no_restarts
+    stop_clients
+}
+
+# The pods of chart 0.7.0 lack the label that tells them from ZooKeeper's.
+scenario_selectors() {
+    local uid
+    name=zookeeper
+    git -C "$DIST/../.." archive --prefix=lockstep/ --output "$PWD/0.7.0.tgz" 54771a37:tools/dist/src/helm/lockstep
+    helm install zk 0.7.0.tgz --set "fullnameOverride=zookeeper,image.tag=$(sed -n 's/^appVersion: //p' "$CHART/Chart.yaml")" >/dev/null
+    connect 3
+    say the first upgrade labels the pods
+    helm upgrade zk "$CHART" --reuse-values | grep 'upgrade once more'
+    if selects_role; then fail "the Service has dropped the old pods"; fi
+    settle 3
+    kubectl rollout status --timeout 3m "statefulset/$name"
+
+    say the second selects the label, and restarts nothing
+    uid=$(pod_field 2 .metadata.uid)
+    helm upgrade zk "$CHART" --reuse-values --set service.trafficDistribution=PreferClose >/dev/null
+    selects_role
+    settle 3
+    leads_to "$name" "$name"
+    [[ $(pod_field 2 .metadata.uid) == "$uid" ]]
+
+    say resize a pod in place
+    if logged "$name-*" 'limits have changed'; then fail "no limit has changed yet"; fi
+    kubectl patch pod "$name-0" --subresource resize \
+        --patch '{"spec": {"containers": [{"name": "lockstep", "resources": {"limits": {"memory": "3Gi"}}}]}}'
+    await "the server warns" logged "$name-0" 'limits have changed from 2048 MiB to 3072 MiB'
+    assert_quorum_was_kept
+    assert_no_restarts
+    stop_clients
+}
+
+restore() { kubectl exec "deployment/$name-backup" -- lockstep restore "$@" /backups; }
+
+# is_backed_up SECONDS: whether the backup's metric has passed that time.
+is_backed_up() {
+    curl --silent --max-time 5 "http://$name-backup.$namespace.svc.cluster.local:7001/metrics" |
+        awk -v time="$1" '/^lockstep_backup_restorable/ && $2 > time + 1 { found = 1 } END { exit !found }'
+}
+
+# undo_a_delete PORT
+undo_a_delete() {
+    say undo a delete
+    printf '%s\n' 'create /app' 'create /app/'{1..50}' precious' 'deleteall /app' | zk_cli &>/dev/null
+    await "the backup has the delete" is_backed_up "$(date +%s)"
+    restore --undelete /app --server "$(address "$1")" --dry-run | grep '51 znodes differ '
+    restore --undelete /app --server "$(address "$1")" | grep '51 znodes differed'
+    zk_cli get /app/50 2>/dev/null | grep precious
+}
+
+scenario_backup() {
+    install_chart 3 "$CHART" --set backup.enabled=true
+    await "the backup runs" is_backed_up 0
+    undo_a_delete 2181
+
+    say a new pod continues the backup, and rotates it
+    upgrade --set backup.rotate=5s,backup.keep=2
+    await "the backup continues" logged "$name-backup-*" Resuming
+    await "an old backup is deleted" logged "$name-backup-*" 'Deleted /backups/state'
+    assert_no_restarts
+
+    say the backups outlive their workload
+    upgrade --set backup.enabled=false
+    await "the backup has stopped" quietly kubectl wait --for=delete pod --selector app.kubernetes.io/name=lockstep-backup
+    [[ $(kubectl get pvc "$name-backup" --output 'jsonpath={.metadata.deletionTimestamp}{.status.phase}') == Bound ]]
+    upgrade --set backup.enabled=true,backup.rotate=24h
+    kubectl rollout status --timeout 3m "deployment/$name-backup"
+    restore --verify
+    stop_clients
+}
+
+scenario_backup_tls() {
+    issue_certificate
+    install_chart 1 "$CHART" --set backup.enabled=true,tls.enabled=true,tls.existingSecret=certificate,tls.allowPlaintext=true
+    await "the backup runs" is_backed_up 0
+    undo_a_delete 2281
+    say renew the certificate
+    issue_certificate
+    kubectl annotate pods --all renewed=yes
+    await "the backup restarts" logged "$name-backup-*" Resuming
+    stop_clients
+}
+
 tar -xzf "$DIST"/target/lockstep-*.tar.gz
 INSTALLATION=$(echo "$PWD"/lockstep-*)
 CLIENT_CLASSPATH="$DIST/target/test-classes:$INSTALLATION/lib/*:$INSTALLATION/lib/cli/*"
@@ -406,6 +544,7 @@ for scenario; do
     kubectl config set-context --current --namespace "$namespace"
     "scenario_$scenario"
     # Nothing is left of most scenarios, and the others need no orderly end.
-    kubectl delete statefulsets --all --wait=false 2>/dev/null || :
+    kubectl delete statefulsets,deployments,services --all --wait=false 2>/dev/null || :
+    kubectl delete pods --all --now --wait=false 2>/dev/null || :
 done
 say "passed: $*"

@@ -65,6 +65,7 @@ spec:
             exec:
               command: [sha256sum, --check, /tmp/certificates.sha256]
             timeoutSeconds: 10
+            failureThreshold: 2
           {{- end }}
           resources: {{- toYaml $resources | nindent 12 }}
           volumeMounts:

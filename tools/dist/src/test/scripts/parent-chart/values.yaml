@@ -1,0 +1,2 @@
+zookeeper: {enabled: true, image: ""}
+lockstep: {enabled: false, fullnameOverride: zookeeper}
