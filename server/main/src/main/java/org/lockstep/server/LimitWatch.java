@@ -31,7 +31,11 @@ final class LimitWatch {
 
     /** Watches the directories that the start script found, until the process ends. */
     static void start(Consumer<String> warn) {
-        List<String> cgroups = System.getenv().getOrDefault("LOCKSTEP_CGROUPS", "").lines().distinct().toList();
+        List<String> cgroups = System.getenv()
+                .getOrDefault("LOCKSTEP_CGROUPS", "")
+                .lines()
+                .distinct()
+                .toList();
         if (!cgroups.isEmpty()) {
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("lockstep-limits", true))
                     .scheduleWithFixedDelay(new LimitWatch(cgroups, warn)::check, 0, PERIOD_SECONDS, TimeUnit.SECONDS);
@@ -74,7 +78,10 @@ final class LimitWatch {
     /** "No limit" is a missing file, a word, -1, or a number of 19 digits. */
     private static long read(String cgroup, String name, int column) throws IOException {
         Path file = Path.of(cgroup, name);
-        String[] words = (Files.exists(file) ? Files.readString(file) : "").strip().split(" ");
-        return column < words.length && words[column].matches("[1-9][0-9]{0,17}") ? Long.parseLong(words[column]) : UNLIMITED;
+        String[] words =
+                (Files.exists(file) ? Files.readString(file) : "").strip().split(" ");
+        return column < words.length && words[column].matches("[1-9][0-9]{0,17}")
+                ? Long.parseLong(words[column])
+                : UNLIMITED;
     }
 }

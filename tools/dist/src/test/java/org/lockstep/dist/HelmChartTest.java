@@ -27,7 +27,8 @@ class HelmChartTest {
     private static final String TLS =
             "tls: {enabled: true, existingSecret: certificate}, metrics: {serviceMonitor: {enabled: true}}";
     private static final String NAMED = "fullnameOverride: zookeeper, networkPolicy: {enabled: true}";
-    private static final Map<String, String> NAMED_LABELS = Map.of("app.kubernetes.io/name", "zookeeper", "app.kubernetes.io/instance", "zk");
+    private static final Map<String, String> NAMED_LABELS =
+            Map.of("app.kubernetes.io/name", "zookeeper", "app.kubernetes.io/instance", "zk");
     private static final String POD = "spec/template/spec/";
     private static final String CONTAINER = POD + "containers/0/";
 
@@ -123,8 +124,10 @@ class HelmChartTest {
         Node oneOf = monitor.at("spec/selector/matchExpressions/0");
         return Node.allOfKind(objects, "Service").stream()
                 .filter(service -> selects(monitor.map("spec/selector/matchLabels"), service.map("metadata/labels")))
-                .filter(service -> oneOf.list("values").contains(new Node(service.map("metadata/labels").get(oneOf.text("key")))))
-                .map(service -> service.named("spec/ports", monitor.text("spec/endpoints/0/port")).text("port"))
+                .filter(service -> oneOf.list("values")
+                        .contains(new Node(service.map("metadata/labels").get(oneOf.text("key")))))
+                .map(service -> service.named("spec/ports", monitor.text("spec/endpoints/0/port"))
+                        .text("port"))
                 .sorted()
                 .toList();
     }
@@ -143,13 +146,20 @@ class HelmChartTest {
         Node backup = Node.ofKind(objects, "Deployment");
         String server = "https://zk-lockstep-%d.zk-lockstep-servers.test.svc.cluster.local:8080";
         assertEquals(
-                List.of("--follow", "--server=" + server.formatted(0) + "," + server.formatted(1), "--to=/backups", "--rotate=6h", "--keep=3", "--metrics=0.0.0.0:7001"),
+                List.of(
+                        "--follow",
+                        "--server=" + server.formatted(0) + "," + server.formatted(1),
+                        "--to=/backups",
+                        "--rotate=6h",
+                        "--keep=3",
+                        "--metrics=0.0.0.0:7001"),
                 backup.list(CONTAINER + "args").stream().map(Node::text).toList());
         Map<String, String> labels = backup.map("spec/template/metadata/labels");
         assertEquals(List.of("2181", "2281", "8080", "7000"), openPorts(Node.ofKind(objects, "NetworkPolicy"), labels));
         assertEquals(
                 List.of("zk-lockstep-backup"),
-                names(Node.allOfKind(objects, "Service").stream().filter(service -> selects(service.map("spec/selector"), labels))));
+                names(Node.allOfKind(objects, "Service").stream()
+                        .filter(service -> selects(service.map("spec/selector"), labels))));
         assertEquals(List.of("7000", "7001"), scrapedPorts(objects));
         Node claim = Node.ofKind(objects, "PersistentVolumeClaim");
         assertEquals("1Ti", claim.text("spec/resources/requests/storage"));
@@ -161,7 +171,10 @@ class HelmChartTest {
         String values = "superUser: {existingSecret: mine}, metrics: {enabled: false}, backup: {enabled: true%s}";
         String text = render(values.formatted(""));
         assertTrue(KubernetesSchema.check(text).contains("Deployment"));
-        assertEquals(text, render(values.formatted(", rotate: null, keep: null, storage: null, resources: null, podLabels: null")));
+        assertEquals(
+                text,
+                render(values.formatted(
+                        ", rotate: null, keep: null, storage: null, resources: null, podLabels: null")));
     }
 
     @Test
@@ -230,9 +243,12 @@ class HelmChartTest {
         for (String text : List.of(render(""), render(NAMED), Files.readString(MANIFEST))) {
             Node set = Node.ofKind(Node.parse(text), "StatefulSet");
             List<String> keys = new ArrayList<>();
-            for (Node term : set.list(POD + "affinity/podAntiAffinity/preferredDuringSchedulingIgnoredDuringExecution")) {
+            for (Node term :
+                    set.list(POD + "affinity/podAntiAffinity/preferredDuringSchedulingIgnoredDuringExecution")) {
                 keys.add(term.text("podAffinityTerm/topologyKey"));
-                assertEquals(set.map("spec/template/metadata/labels"), term.map("podAffinityTerm/labelSelector/matchLabels"));
+                assertEquals(
+                        set.map("spec/template/metadata/labels"),
+                        term.map("podAffinityTerm/labelSelector/matchLabels"));
             }
             assertEquals(List.of("kubernetes.io/hostname", "topology.kubernetes.io/zone"), keys);
         }

@@ -120,7 +120,9 @@ class LimitFlagsTest {
         write("1/status", "RssAnon: " + (321 << 10) + " kB");
         write("fs/service/memory.max", Integer.toString(384 << 20));
         write("fs/" + file, content);
-        assertEquals(expected, bash("", ". ./restart.bash; check_memory \"$1/1\" \"$1/1\" && echo fits || echo \"$RESULT\""));
+        assertEquals(
+                expected,
+                bash("", ". ./restart.bash; check_memory \"$1/1\" \"$1/1\" && echo fits || echo \"$RESULT\""));
     }
 
     private String limits() throws Exception {
