@@ -451,10 +451,12 @@ scenario_selectors() {
     helm install zk 0.7.0.tgz --set "fullnameOverride=zookeeper,image.tag=$(sed -n 's/^appVersion: //p' "$CHART/Chart.yaml")" >/dev/null
     connect 3
     say the first upgrade labels the pods
-    helm upgrade zk "$CHART" --reuse-values | grep 'upgrade once more'
+    helm upgrade zk "$CHART" --reuse-values --set backup.enabled=true | grep 'upgrade once more'
     if selects_role; then fail "the Service has dropped the old pods"; fi
     settle 3
     kubectl rollout status --timeout 3m "statefulset/$name"
+    await "the backup has found the new pods" is_backed_up "$(date +%s)"
+    restore --verify
 
     say the second selects the label, and restarts nothing
     uid=$(pod_field 2 .metadata.uid)

@@ -8,4 +8,7 @@ if [[ -f /run/secrets/tls/tls.key ]]; then
     printf 'zookeeper.ssl.%s\n' keyStore.location=/tmp/keystore.pem trustStore.location=/run/secrets/tls/ca.crt \
         trustStore.type=PEM >/tmp/client.properties
 fi
+# Pods change their addresses, and the cluster's DNS has a cache of its own.
+printf 'networkaddress.cache.%s=1\n' ttl negative.ttl >/tmp/java.security
+export JVMFLAGS="-Djava.security.properties=/tmp/java.security ${JVMFLAGS:-}"
 exec lockstep backup "$@"
