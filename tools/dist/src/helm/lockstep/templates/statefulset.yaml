@@ -10,6 +10,10 @@ spec:
   replicas: {{ .Values.replicas }}
   # No server of a new ensemble is ready before all of them run.
   podManagementPolicy: Parallel
+  {{- if include "lockstep.hasBackup" . }}
+  # The backup must find a restarted server before the last old one stops, and DNS may keep its old address for 30 s.
+  minReadySeconds: 20
+  {{- end }}
   selector:
     matchLabels: {{- include "lockstep.selector" . | nindent 6 }}
   template:
