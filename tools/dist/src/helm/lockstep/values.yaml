@@ -4,6 +4,9 @@
 # Set them only when you install: a new name means new, empty volumes.
 nameOverride: ""
 fullnameOverride: ""
+# With either override, keeps the Services from selecting the pods of another chart with that name. 'auto' needs access to the cluster.
+# With 'helm template' and Argo CD, set it to true, but not while a pod of chart 0.7.0 still runs.
+strictSelectors: auto
 
 # The number of servers. Change it with 'helm upgrade', never with 'kubectl scale'.
 replicas: 3
@@ -33,6 +36,11 @@ jvmFlags: []
 # Settings for zoo.cfg, which override the chart's own. See docs/settings.md.
 config: {}
 
+# The clients' Service.
+service:
+  # PreferClose sends clients to a server in their own zone while one is ready. Needs Kubernetes 1.31.
+  trafficDistribution: ""
+
 superUser:
   # A Secret with the key 'password'. If empty, the chart generates one, which needs access to the cluster:
   # set this with 'helm template' and Argo CD.
@@ -57,6 +65,29 @@ metrics:
     interval: 15s
     labels: {}
 
+# A pod that takes continuous backups to a volume of its own.
+backup:
+  enabled: false
+  # How often a new backup starts: a whole number with s, m, h or d.
+  rotate: 24h
+  # How many backups to keep.
+  keep: 7
+  # The claim outlives the release. It must hold keep + 1 backups, each with the state and the writes of one period.
+  storage:
+    size: 20Gi
+    # Empty means the cluster's default.
+    className: ""
+  # The limit leaves memory for a restore in the same pod.
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 1Gi}
+  podAnnotations: {}
+  podLabels: {}
+  # Such as ZK_CLIENT_HEAP, or a trust store of your own.
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+
 # Lets a node drain evict only one server at a time.
 disruptionBudget:
   enabled: true
@@ -69,8 +100,10 @@ networkPolicy:
   clientsFrom: []
   # Port 7000. Empty means everybody.
   metricsFrom: []
-  # Port 8080, which backups use. Empty means nobody.
+  # Port 8080, which backups use. Empty means only the chart's own pods.
   adminFrom: []
+  # Further rules, such as one for port 15008 in Istio's ambient mode.
+  extraIngress: []
 
 # How long a deleted pod waits for its turn to stop. Keep this far below the time that an autoscaler gives a node to drain:
 # Karpenter deletes a pod this long before that deadline, whatever the disruption budget says.
@@ -89,7 +122,7 @@ securityContext:
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
 
-# Empty means that the servers prefer different nodes.
+# Empty means that the servers prefer different nodes and zones.
 affinity: {}
 nodeSelector: {}
 tolerations: []

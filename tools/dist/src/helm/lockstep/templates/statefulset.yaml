@@ -1,6 +1,5 @@
 {{- $name := include "lockstep.name" . }}
-{{- $https := eq (toString (get .Values.config "admin.forceHttps")) "true" }}
-{{- $scheme := $https | ternary ", scheme: HTTPS" "" }}
+{{- $scheme := eq (include "lockstep.adminScheme" .) "https" | ternary ", scheme: HTTPS" "" }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -11,11 +10,15 @@ spec:
   replicas: {{ .Values.replicas }}
   # No server of a new ensemble is ready before all of them run.
   podManagementPolicy: Parallel
+  {{- if include "lockstep.hasBackup" . }}
+  # The backup must find a restarted server before the last old one stops, and DNS may keep its old address for 30 s.
+  minReadySeconds: 20
+  {{- end }}
   selector:
     matchLabels: {{- include "lockstep.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "lockstep.podLabels" (list (include "lockstep.selector" .) .Values.podLabels) | nindent 8 }}
+      labels: {{- include "lockstep.podLabels" (list (include "lockstep.serverLabels" .) .Values.podLabels) | nindent 8 }}
       annotations:
         checksum/config: {{ include (print .Template.BasePath "/configmap.yaml") . | sha256sum | quote }}
         {{- with .Values.podAnnotations }}
@@ -37,11 +40,13 @@ spec:
         {{- else }}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
+            {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
             - weight: 100
               podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
+                topologyKey: {{ . }}
                 labelSelector:
-                  matchLabels: {{- include "lockstep.selector" . | nindent 20 }}
+                  matchLabels: {{- include "lockstep.serverLabels" $ | nindent 20 }}
+            {{- end }}
         {{- end }}
       containers:
         - name: lockstep
@@ -71,7 +76,7 @@ spec:
           lifecycle:
             preStop:
               exec:
-                command: [/wait-until-stoppable.sh, {{ $https | ternary "https" "http" }}, {{ $name }}-ready.{{ include "lockstep.domain" . }}]
+                command: [/wait-until-stoppable.sh, {{ include "lockstep.adminScheme" . }}, {{ $name }}-ready.{{ include "lockstep.domain" . }}]
           startupProbe:
             httpGet: {path: /health/live, port: admin{{ $scheme }}}
             periodSeconds: 2

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -25,6 +26,9 @@ class HelmChartTest {
     private static final Path MANIFEST = Build.DIST.resolve("src/kubernetes/lockstep.yaml");
     private static final String TLS =
             "tls: {enabled: true, existingSecret: certificate}, metrics: {serviceMonitor: {enabled: true}}";
+    private static final String NAMED = "fullnameOverride: zookeeper, networkPolicy: {enabled: true}";
+    private static final Map<String, String> NAMED_LABELS =
+            Map.of("app.kubernetes.io/name", "zookeeper", "app.kubernetes.io/instance", "zk");
     private static final String POD = "spec/template/spec/";
     private static final String CONTAINER = POD + "containers/0/";
 
@@ -40,7 +44,7 @@ class HelmChartTest {
                 storage: {size: 1Ti, className: fast}, resources: {limits: {memory: 8Gi}},
                 config: {jute.maxbuffer: 10000000, admin.forceHttps: true, superUser: 'a b: "c" #$(d)'},
                 superUser: {existingSecret: mine}, disruptionBudget: {maxUnavailable: 2},
-                terminationGracePeriodSeconds: 1000000,
+                terminationGracePeriodSeconds: 1000000, service: {trafficDistribution: PreferClose},
                 tls: {enabled: true, existingSecret: certificate, clientAuth: want, allowPlaintext: true},
                 metrics: {serviceMonitor: {enabled: true, interval: 1m, labels: {release: prometheus}}},
                 podSecurityContext: {runAsUser: null}, nodeSelector: {disk: ssd}, tolerations: [{operator: Exists}],
@@ -70,6 +74,7 @@ class HelmChartTest {
         List<Node> objects = Node.parse(text);
         Node set = Node.ofKind(objects, "StatefulSet");
         assertEquals("example.org/lockstep:7", set.text(CONTAINER + "image"));
+        assertEquals("PreferClose", Node.ofKind(objects, "Service").text("spec/trafficDistribution"));
         assertEquals("8Gi", set.text(CONTAINER + "resources/limits/memory"));
         assertEquals("1Ti", set.text("spec/volumeClaimTemplates/0/spec/resources/requests/storage"));
         assertEquals("HTTPS", set.text(CONTAINER + "readinessProbe/httpGet/scheme"));
@@ -111,16 +116,65 @@ class HelmChartTest {
                 Node.ofKind(objects, "PodDisruptionBudget").map("spec/selector/matchLabels"))) {
             assertTrue(selects(selector, server) && !selects(selector, hook), selector.toString());
         }
+        assertEquals(List.of("7000"), scrapedPorts(objects));
+    }
+
+    private static List<String> scrapedPorts(List<Node> objects) {
         Node monitor = Node.ofKind(objects, "ServiceMonitor");
-        List<Node> scraped = services.stream()
+        Node oneOf = monitor.at("spec/selector/matchExpressions/0");
+        return Node.allOfKind(objects, "Service").stream()
                 .filter(service -> selects(monitor.map("spec/selector/matchLabels"), service.map("metadata/labels")))
+                .filter(service -> oneOf.list("values")
+                        .contains(new Node(service.map("metadata/labels").get(oneOf.text("key")))))
+                .map(service -> service.named("spec/ports", monitor.text("spec/endpoints/0/port"))
+                        .text("port"))
+                .sorted()
                 .toList();
-        assertEquals(1, scraped.size());
+    }
+
+    @Test
+    void theBackupReachesEveryServerButIsNotTakenForOne() throws Exception {
+        String text = render(TLS + """
+                , replicas: 2, config: {admin.forceHttps: true},
+                networkPolicy: {enabled: true, clientsFrom: [{podSelector: {matchLabels: {app: kafka}}}]},
+                backup: {enabled: true, rotate: 6h, keep: 3, storage: {size: 1Ti, className: slow},
+                  podLabels: {a: b}, podAnnotations: {c: d}, extraEnv: [{name: A, value: b}],
+                  extraVolumes: [{name: e, emptyDir: {}}], extraVolumeMounts: [{name: e, mountPath: /e}]}
+                """);
+        KubernetesSchema.check(text);
+        List<Node> objects = Node.parse(text);
+        Node backup = Node.ofKind(objects, "Deployment");
+        String server = "https://zk-lockstep-%d.zk-lockstep-servers.test.svc.cluster.local:8080";
         assertEquals(
-                "7000",
-                scraped.get(0)
-                        .named("spec/ports", monitor.text("spec/endpoints/0/port"))
-                        .text("port"));
+                List.of(
+                        "--follow",
+                        "--server=" + server.formatted(0) + "," + server.formatted(1),
+                        "--to=/backups",
+                        "--rotate=6h",
+                        "--keep=3",
+                        "--metrics=0.0.0.0:7001"),
+                backup.list(CONTAINER + "args").stream().map(Node::text).toList());
+        Map<String, String> labels = backup.map("spec/template/metadata/labels");
+        assertEquals(List.of("2181", "2281", "8080", "7000"), openPorts(Node.ofKind(objects, "NetworkPolicy"), labels));
+        assertEquals(
+                List.of("zk-lockstep-backup"),
+                names(Node.allOfKind(objects, "Service").stream()
+                        .filter(service -> selects(service.map("spec/selector"), labels))));
+        assertEquals(List.of("7000", "7001"), scrapedPorts(objects));
+        Node claim = Node.ofKind(objects, "PersistentVolumeClaim");
+        assertEquals("1Ti", claim.text("spec/resources/requests/storage"));
+        assertEquals("slow", claim.text("spec/storageClassName"));
+    }
+
+    @Test
+    void theBackupHasTheSameDefaultsWithReusedValues() throws Exception {
+        String values = "superUser: {existingSecret: mine}, metrics: {enabled: false}, backup: {enabled: true%s}";
+        String text = render(values.formatted(""));
+        assertTrue(KubernetesSchema.check(text).contains("Deployment"));
+        assertEquals(
+                text,
+                render(values.formatted(
+                        ", rotate: null, keep: null, storage: null, resources: null, podLabels: null")));
     }
 
     @Test
@@ -150,6 +204,62 @@ class HelmChartTest {
                     .filter(service -> selects(service.map("spec/selector"), set.map("spec/template/metadata/labels")));
             assertEquals(List.of(name, name + "-servers", name + "-ready"), names(services));
         }
+    }
+
+    @Test
+    void strictSelectorsLeaveZooKeepersPodsAlone() throws Exception {
+        List<Node> objects = Node.parse(render(NAMED + ", strictSelectors: true"));
+        Node set = Node.ofKind(objects, "StatefulSet");
+        assertEquals(NAMED_LABELS, set.map("spec/selector/matchLabels"));
+        Map<String, String> bitnami = new HashMap<>(NAMED_LABELS);
+        bitnami.put("app.kubernetes.io/component", "zookeeper");
+        for (Map<String, String> selector : serverSelectors(objects)) {
+            assertTrue(selects(selector, set.map("spec/template/metadata/labels")), selector.toString());
+            assertFalse(selects(selector, bitnami), selector.toString());
+        }
+    }
+
+    /** Argo CD renders an upgrade like an installation, and without access to the cluster. */
+    @Test
+    void withoutAClusterThePodsOfEarlierChartsStaySelected() throws Exception {
+        List<Node> objects = Node.parse(render(NAMED));
+        serverSelectors(objects).forEach(selector -> assertEquals(NAMED_LABELS, selector));
+        List<Node> strict = Node.parse(render(NAMED + ", strictSelectors: true"));
+        assertEquals(Node.ofKind(objects, "StatefulSet"), Node.ofKind(strict, "StatefulSet"));
+    }
+
+    private static List<Map<String, String>> serverSelectors(List<Node> objects) {
+        Node policy = Node.ofKind(objects, "NetworkPolicy");
+        List<Map<String, String>> selectors = new ArrayList<>(List.of(
+                policy.map("spec/podSelector/matchLabels"),
+                policy.map("spec/ingress/0/from/0/podSelector/matchLabels"),
+                Node.ofKind(objects, "PodDisruptionBudget").map("spec/selector/matchLabels")));
+        Node.allOfKind(objects, "Service").forEach(service -> selectors.add(service.map("spec/selector")));
+        return selectors;
+    }
+
+    @Test
+    void serversPreferDifferentNodesAndZones() throws Exception {
+        for (String text : List.of(render(""), render(NAMED), Files.readString(MANIFEST))) {
+            Node set = Node.ofKind(Node.parse(text), "StatefulSet");
+            List<String> keys = new ArrayList<>();
+            for (Node term :
+                    set.list(POD + "affinity/podAntiAffinity/preferredDuringSchedulingIgnoredDuringExecution")) {
+                keys.add(term.text("podAffinityTerm/topologyKey"));
+                assertEquals(
+                        set.map("spec/template/metadata/labels"),
+                        term.map("podAffinityTerm/labelSelector/matchLabels"));
+            }
+            assertEquals(List.of("kubernetes.io/hostname", "topology.kubernetes.io/zone"), keys);
+        }
+    }
+
+    @Test
+    void theNetworkPolicyTakesFurtherRules() throws Exception {
+        String text = render("networkPolicy: {enabled: true, extraIngress: [{ports: [{port: 15008}]}]}");
+        KubernetesSchema.check(text);
+        Node policy = Node.ofKind(Node.parse(text), "NetworkPolicy");
+        assertEquals(List.of("2181", "2281", "7000", "15008"), openPorts(policy, Map.of("app", "kafka")));
     }
 
     private static List<String> names(Stream<Node> objects) {
@@ -203,6 +313,7 @@ class HelmChartTest {
     void newerValuesMayBeMissing() throws Exception {
         String text = render("""
                 terminationGracePeriodSeconds: null, networkPolicy: null, nameOverride: null, fullnameOverride: null,
+                backup: null, service: null, strictSelectors: null,
                 podLabels: null, serviceAccountName: null, shrinkJob: {podLabels: null, serviceAccountName: null}
                 """);
         Node set = Node.ofKind(Node.parse(text), "StatefulSet");
@@ -218,6 +329,9 @@ class HelmChartTest {
             replicaCount: 5                                             | replicaCount
             fullnameOverride: Zoo_Keeper                                | fullnameOverride
             podLabels: {app.kubernetes.io/name: x}                      | podLabels cannot set
+            service: {trafficDistribution: near}                        | trafficDistribution
+            backup: {rotate: daily}                                     | rotate
+            backup: {keep: 0}                                           | keep
             storage: {size: ten}                                        | size
             config: {tickTime: "1\\nskipACL=yes"}                       | tickTime
             config: {server.9: x}                                       | config.server.9 cannot be set
