@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.lockstep.backup.BackedUpServer.assertContains;
 import static org.lockstep.backup.BackedUpServer.createTree;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.apache.zookeeper.ZKUtil;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
@@ -72,15 +74,31 @@ class RotatingBackupTest {
         String report = site.restore(0, "--verify");
         assertFalse(report.contains("Gap"), report);
 
-        String time = Instant.ofEpochMilli(before.getMtime()).atOffset(ZoneOffset.ofHours(-8)).toString();
-        assertContains(site.restore(0, "--to-time", time, directory.resolve("then").toString()), "up to zxid 0x" + Long.toHexString(before.getMzxid()));
+        String time = Instant.ofEpochMilli(before.getMtime())
+                .atOffset(ZoneOffset.ofHours(-8))
+                .toString();
+        assertContains(
+                site.restore(0, "--to-time", time, directory.resolve("then").toString()),
+                "up to zxid 0x" + Long.toHexString(before.getMzxid()));
         assertContains(site.restore(0, directory.resolve("now").toString()), "using " + site.newest());
-        assertEquals(first, BackupChoice.choose(site.backups, new Restore.Point(before.getMzxid() - 1, Long.MAX_VALUE), line -> {}));
+        assertEquals(
+                first,
+                BackupChoice.choose(
+                        site.backups, new Restore.Point(before.getMzxid() - 1, Long.MAX_VALUE), line -> {}));
 
         site.killBackup();
         site.startBackup("1s", 2);
         awaitRotation();
         Await.until("two backups are left", () -> site.states().size() == 2);
+
+        // A lower --keep frees space even if the backup can neither continue nor start again.
+        site.killBackup();
+        client.addAuthInfo("digest", "alice:password".getBytes(StandardCharsets.UTF_8));
+        client.setACL("/app", ZooDefs.Ids.CREATOR_ALL_ACL, -1);
+        site.startBackup("24h", 1);
+        site.awaitLogged("Deleted ");
+        site.awaitLogged("The next backup starts in 1800 s");
+        assertContains(site.log(), "Authenticate as the super user");
     }
 
     @Test
@@ -98,8 +116,13 @@ class RotatingBackupTest {
 
         site.startBackup("24h", 1);
         site.awaitLogged("Deleted " + intact);
-        assertEquals(List.of("Verification", "Saved", "Verified", "Deleted"),
-                site.log().lines().map(line -> line.split(" ")[0]).filter(word -> word.matches("Verif.*|Saved|Deleted")).toList());
+        assertEquals(
+                List.of("Verification", "Saved", "Verified", "Deleted"),
+                site.log()
+                        .lines()
+                        .map(line -> line.split(" ")[0])
+                        .filter(word -> word.matches("Verif.*|Saved|Deleted"))
+                        .toList());
         site.restore(0, "--verify");
     }
 
@@ -121,7 +144,8 @@ class RotatingBackupTest {
         Await.until("a new backup is verified", () -> {
             List<Path> states = site.states();
             Path newest = states.get(states.size() - 1);
-            return BackupFiles.zxidOf(newest) >= zxid && site.log().contains("Verified " + newest)
+            return BackupFiles.zxidOf(newest) >= zxid
+                    && site.log().contains("Verified " + newest)
                     && BackupExtent.read(states.get(states.size() - 2)).last().zxid() >= zxid;
         });
     }
