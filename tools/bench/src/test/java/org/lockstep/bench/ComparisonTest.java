@@ -85,6 +85,16 @@ class ComparisonTest {
         }
     }
 
+    @Tag("release")
+    @Test
+    void aQuietDayIsMeasured() throws Exception {
+        String output = ShortComparison.run(directory, "--sides apache --only quiet-day --scale 0.01 --phases all=1").output();
+
+        for (String title : List.of("later: p99 of writes (ms)", "its return: longest write at the others (ms)")) {
+            assertPositive(output, title);
+        }
+    }
+
     @Test
     void theRecipesRun() throws Exception {
         String output = ShortComparison.run(directory, "--sides lockstep --only queue,locks --scale 0.002 --seconds 0.1 --server-heap 256").output();

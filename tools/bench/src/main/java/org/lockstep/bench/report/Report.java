@@ -47,6 +47,8 @@ public record Report(
                     ColumnTopic.CLOUD_THREE,
                     ReportTopic.FAULTS,
                     ColumnTopic.SMALL,
+                    ColumnTopic.QUIET_DAY,
+                    ColumnTopic.QUIET_DISK,
                     ColumnTopic.SMALL_LIMITED,
                     ColumnTopic.CLOUD,
                     ReportTopic.ONE_SERVER,
