@@ -41,10 +41,6 @@ find_tuning() {
     # A member that is still compiling delays everybody's writes. Less inlining halves the optimizing compiler's work.
     if grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$1"; then
         TUNING+=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=7)
-        # 40 times the defaults. A saturated server reaches them in seconds, and a light load spreads that work over hours.
-        user_sets 'Tier4|CompileThreshold|TieredCompilation|CompilationMode' ||
-            TUNING+=(-XX:Tier4InvocationThreshold=200000 -XX:Tier4MinInvocationThreshold=24000
-                -XX:Tier4CompileThreshold=600000 -XX:Tier4BackEdgeThreshold=1600000)
     fi
     # By default, an idle JVM wakes up 24 times a second to update jstat's counters and to look for unused monitors.
     TUNING+=(-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=1000)
