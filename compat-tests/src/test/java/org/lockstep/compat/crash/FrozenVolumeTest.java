@@ -42,7 +42,14 @@ class FrozenVolumeTest {
         }));
         ensemble.start();
         ServerProcess frozen = ensemble.server(0);
-        ZooKeeper owner = cleanup.closeLater(JavaClients.connect(ensemble.connectString(), watcher -> new ZooKeeper(ensemble.connectString(), SESSION_MILLIS, watcher, false, new ServersInOrder(ensemble.addresses()))));
+        ZooKeeper owner = cleanup.closeLater(JavaClients.connect(
+                ensemble.connectString(),
+                watcher -> new ZooKeeper(
+                        ensemble.connectString(),
+                        SESSION_MILLIS,
+                        watcher,
+                        false,
+                        new ServersInOrder(ensemble.addresses()))));
         owner.create("/lock", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
 
         int version;

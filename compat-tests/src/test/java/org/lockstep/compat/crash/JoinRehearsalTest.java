@@ -21,13 +21,18 @@ class JoinRehearsalTest {
     @Test
     void itLeavesNothingInTheLogOrOnTheDisk(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path scratch) throws Exception {
         Path temporary = Files.createDirectory(scratch.resolve("tmp"));
-        Files.setLastModifiedTime(Files.createDirectory(temporary.resolve("lockstep-warm-up1")), FileTime.fromMillis(0));
-        try (EnsembleProcesses ensemble = new EnsembleProcesses(3, scratch, options -> options.patient().withoutDemotions())) {
+        Files.setLastModifiedTime(
+                Files.createDirectory(temporary.resolve("lockstep-warm-up1")), FileTime.fromMillis(0));
+        try (EnsembleProcesses ensemble =
+                new EnsembleProcesses(3, scratch, options -> options.patient().withoutDemotions())) {
             ServerProcess server = ensemble.start().server(2);
             server.stop();
             Await.view(ensemble.server(0), "1,2");
             int logOffset = server.log().length();
-            ensemble.options().get(2).jvmFlag("-Dlockstep.handover.skipWarmUp=false").jvmFlag("-Djava.io.tmpdir=" + temporary);
+            ensemble.options()
+                    .get(2)
+                    .jvmFlag("-Dlockstep.handover.skipWarmUp=false")
+                    .jvmFlag("-Djava.io.tmpdir=" + temporary);
 
             server.start();
 

@@ -65,7 +65,8 @@ class ReserveFileTest {
     @EnumSource(names = {"EXT4", "EXT2"})
     void aSparseCopyGetsItsSpaceBack(FileSystem type) throws IOException {
         try (SmallDisk disk = new SmallDisk(scratch, DISK_MEGABYTES, type)) {
-            try (RandomAccessFile copy = new RandomAccessFile(disk.mount().resolve("lockstep.reserve").toFile(), "rw")) {
+            try (RandomAccessFile copy = new RandomAccessFile(
+                    disk.mount().resolve("lockstep.reserve").toFile(), "rw")) {
                 copy.setLength(FILE_BYTES);
             }
             long freeBytes = disk.freeBytes();

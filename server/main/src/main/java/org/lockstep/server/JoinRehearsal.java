@@ -46,7 +46,9 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
         try {
             long startNanos = System.nanoTime();
             if (WarmUp.isPossible(config) && WarmUp.rehearseJoin()) {
-                LOG.info("Warmed up for {} ms to join the view", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+                LOG.info(
+                        "Warmed up for {} ms to join the view",
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
             }
         } finally {
             isRunning = false;

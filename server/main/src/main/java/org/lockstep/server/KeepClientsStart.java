@@ -1,14 +1,10 @@
 package org.lockstep.server;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.files.DiskSpace;
-import org.lockstep.files.SpareSpace;
-import org.lockstep.files.VolumeSizes;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
@@ -20,7 +16,6 @@ import org.lockstep.server.handover.StatusFile;
 import org.lockstep.server.handover.Step;
 import org.lockstep.server.handover.Successor;
 import org.lockstep.server.restart.TurnCheck;
-import org.lockstep.zkfiles.io.ScratchFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

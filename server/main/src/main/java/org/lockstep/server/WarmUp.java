@@ -115,7 +115,8 @@ final class WarmUp {
     /** A process that ends during its warm-up leaves its directory behind, and a crash loop would fill the disk. */
     private static void deleteAbandoned(Path own) {
         Instant limit = Instant.now().minus(ABANDONED_AFTER);
-        try (DirectoryStream<Path> others = Files.newDirectoryStream(own.toAbsolutePath().resolveSibling(""), DIRECTORY_PREFIX + "[0-9]*")) {
+        try (DirectoryStream<Path> others =
+                Files.newDirectoryStream(own.toAbsolutePath().resolveSibling(""), DIRECTORY_PREFIX + "[0-9]*")) {
             for (Path other : others) {
                 if (Files.isDirectory(other, NOFOLLOW_LINKS)
                         && Files.getOwner(other, NOFOLLOW_LINKS).equals(Files.getOwner(own))

@@ -92,7 +92,9 @@ final class PostponedCheckpoints {
     private void newView() {
         simulation.machine(2).kill(false);
         trickle(quiet, 5);
-        require(checkpointOf(quiet).viewId() == quiet.replica().status().view().viewId(), "the checkpoint stays in the old view");
+        require(
+                checkpointOf(quiet).viewId() == quiet.replica().status().view().viewId(),
+                "the checkpoint stays in the old view");
         simulation.machine(2).start();
     }
 
@@ -114,7 +116,17 @@ final class PostponedCheckpoints {
     }
 
     private static ReplicaOptions withInterval(long millis, ReplicaOptions usual) {
-        return new ReplicaOptions(usual.policy(), usual.maxUnsyncedBytes(), millis, usual.checkpointBytes(), 1 << 30,
-                usual.outstandingMax(), usual.zxidsPerView(), usual.slotBytesMax(), usual.fsyncWarningMillis(), usual.localReads(), usual.heapBytes());
+        return new ReplicaOptions(
+                usual.policy(),
+                usual.maxUnsyncedBytes(),
+                millis,
+                usual.checkpointBytes(),
+                1 << 30,
+                usual.outstandingMax(),
+                usual.zxidsPerView(),
+                usual.slotBytesMax(),
+                usual.fsyncWarningMillis(),
+                usual.localReads(),
+                usual.heapBytes());
     }
 }

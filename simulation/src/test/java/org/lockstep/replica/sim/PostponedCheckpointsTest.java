@@ -17,7 +17,10 @@ class PostponedCheckpointsTest {
     private static final String SCHEDULE = "replica/checkpoint/CheckpointSchedule";
 
     enum Fault {
-        THE_LOG_FOLLOWS_OWN_CHECKPOINTS(Scenario.CRASH, "costs a state transfer", edit(SCHEDULE, "!isRecent(nextNeeded, KEPT_POSTPONEMENTS)", "true")),
+        THE_LOG_FOLLOWS_OWN_CHECKPOINTS(
+                Scenario.CRASH,
+                "costs a state transfer",
+                edit(SCHEDULE, "!isRecent(nextNeeded, KEPT_POSTPONEMENTS)", "true")),
         DELETES_FREE_NOTHING(Scenario.LARGE_DELETES, "follows large deletes", edit(SCHEDULE, "Math.abs(", "("));
 
         private final ScriptedFault planted;
@@ -30,7 +33,8 @@ class PostponedCheckpointsTest {
     @ParameterizedTest
     @EnumSource
     void checkpointsFollowTheWork(Scenario scenario) {
-        LongStream.rangeClosed(1, 2).forEach(seed -> assertDoesNotThrow(() -> PostponedCheckpoints.run(scenario, seed), "seed " + seed));
+        LongStream.rangeClosed(1, 2)
+                .forEach(seed -> assertDoesNotThrow(() -> PostponedCheckpoints.run(scenario, seed), "seed " + seed));
     }
 
     @Tag("planted")

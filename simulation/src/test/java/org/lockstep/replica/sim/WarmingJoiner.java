@@ -70,6 +70,12 @@ final class WarmingJoiner {
     }
 
     private boolean joinsWithin(long nanos) {
-        return simulation.world().runTo(() -> joiner.frontend() != null && joiner.frontend().isServing() && joiner.replica().status().role().isInView(), nanos);
+        return simulation
+                .world()
+                .runTo(
+                        () -> joiner.frontend() != null
+                                && joiner.frontend().isServing()
+                                && joiner.replica().status().role().isInView(),
+                        nanos);
     }
 }

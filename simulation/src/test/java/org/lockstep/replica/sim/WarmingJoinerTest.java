@@ -16,12 +16,18 @@ class WarmingJoinerTest {
     @ParameterizedTest
     @EnumSource
     void aWarmUpDelaysOnlyAJoinThatCanWait(Scenario scenario) {
-        LongStream.rangeClosed(1, 3).forEach(seed -> assertDoesNotThrow(() -> WarmingJoiner.run(scenario, seed), "seed " + seed));
+        LongStream.rangeClosed(1, 3)
+                .forEach(seed -> assertDoesNotThrow(() -> WarmingJoiner.run(scenario, seed), "seed " + seed));
     }
 
     @Tag("planted")
     @Test
     void theSimulatorFindsAWaitWithoutALimit() throws Exception {
-        new ScriptedFault(WarmingJoiner.class, Scenario.IT_HANGS, "keeps a voter out", edit("replica/view/JoinWarmUp", "> WAIT_NANOS_MAX", "< 0")).assertDetected();
+        new ScriptedFault(
+                        WarmingJoiner.class,
+                        Scenario.IT_HANGS,
+                        "keeps a voter out",
+                        edit("replica/view/JoinWarmUp", "> WAIT_NANOS_MAX", "< 0"))
+                .assertDetected();
     }
 }

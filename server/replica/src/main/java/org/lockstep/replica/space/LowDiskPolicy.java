@@ -108,7 +108,8 @@ public final class LowDiskPolicy {
         this.sizes = sizes;
         this.smallerState = new SmallerStateCopy(sizes, transfers);
         headroom.setStateGrowth(() ->
-                sizes.growthBytes(status().countedVoterIds(), headroom.space().livesOffReserve()) - headroom.space().stateOnlyBytes());
+                sizes.growthBytes(status().countedVoterIds(), headroom.space().livesOffReserve())
+                        - headroom.space().stateOnlyBytes());
     }
 
     /**

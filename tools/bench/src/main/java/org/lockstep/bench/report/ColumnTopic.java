@@ -70,7 +70,8 @@ public enum ColumnTopic implements Choice {
     /** How many servers each side has. */
     int servers(ComparisonOptions options) {
         return switch (this) {
-            case CLOUD_THREE, KEEP_CLIENTS, MISSED_EVENTS, SMALL, SMALL_LIMITED, QUIET_DAY, QUIET_DISK, FLEETS -> ENSEMBLE_SIZE;
+            case CLOUD_THREE, KEEP_CLIENTS, MISSED_EVENTS, SMALL, SMALL_LIMITED, QUIET_DAY, QUIET_DISK, FLEETS ->
+                ENSEMBLE_SIZE;
             case JOURNAL_COST, PODS -> options.servers();
             default -> 1;
         };

@@ -176,21 +176,21 @@ public final class ScriptedEnsemble implements Closeable {
     }
 
     private Process launch(int index, List<String> prefix, String... arguments) throws IOException {
-            Path home = homes.get(index);
-            List<String> command = new ArrayList<>(prefix);
-            command.addAll(List.of("bash", script.file().toString()));
-            command.addAll(List.of(arguments));
-            command.add(home.resolve("zoo.cfg").toString());
-            ProcessBuilder builder = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(home.resolve("script.log").toFile());
-            Map<String, String> environment = builder.environment();
-            environment.keySet().removeIf(key -> key.startsWith("ZOO") || key.equals("JVMFLAGS"));
-            environment.put("JAVA_HOME", System.getProperty("java.home"));
-            environment.put("CLASSPATH", script.classPath());
-            environment.put("ZOO_LOG_DIR", home.resolve("logs").toString());
-            environment.put("ZK_SERVER_HEAP", Integer.toString(jvm.heapMegabytes()));
-            environment.put("SERVER_JVMFLAGS", String.join(" ", jvm.flags()));
+        Path home = homes.get(index);
+        List<String> command = new ArrayList<>(prefix);
+        command.addAll(List.of("bash", script.file().toString()));
+        command.addAll(List.of(arguments));
+        command.add(home.resolve("zoo.cfg").toString());
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(home.resolve("script.log").toFile());
+        Map<String, String> environment = builder.environment();
+        environment.keySet().removeIf(key -> key.startsWith("ZOO") || key.equals("JVMFLAGS"));
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("CLASSPATH", script.classPath());
+        environment.put("ZOO_LOG_DIR", home.resolve("logs").toString());
+        environment.put("ZK_SERVER_HEAP", Integer.toString(jvm.heapMegabytes()));
+        environment.put("SERVER_JVMFLAGS", String.join(" ", jvm.flags()));
         return builder.start();
     }
 

@@ -33,7 +33,8 @@ public record StartScript(Path file, String classPath) {
             ".*/(zookeeper(-jute)?-\\d|netty-|slf4j-|logback-|metrics-core-|snappy-|commons-io-)[^/]*\\.jar");
 
     /** The JVM rejects an AOT cache unless the options for modules are those of its training run. */
-    private static final Pattern SCRIPT_FLAG = Pattern.compile("-XX:(?!.*(OutOfMemory|HeapDump)).*|-Xms.*|--[a-z-]+=.*");
+    private static final Pattern SCRIPT_FLAG =
+            Pattern.compile("-XX:(?!.*(OutOfMemory|HeapDump)).*|-Xms.*|--[a-z-]+=.*");
 
     private static final String JAVA_HOME = "JAVA_HOME=" + System.getProperty("java.home");
     private static final Map<String, List<String>> FLAGS = new HashMap<>();

@@ -71,7 +71,11 @@ public final class QuietDay {
     private static ScriptedEnsemble prepare(Contender contender, int round) throws IOException {
         String name = contender.directory().getFileName() + "-start" + (round + 1);
         return new ScriptedEnsemble(
-                contender, contender.jvm().withHeap(SmallInstallation.HEAP_MEGABYTES), SERVERS, name, server -> List.of());
+                contender,
+                contender.jvm().withHeap(SmallInstallation.HEAP_MEGABYTES),
+                SERVERS,
+                name,
+                server -> List.of());
     }
 
     private void lightLoad() throws IOException {
@@ -91,7 +95,8 @@ public final class QuietDay {
         MixMeter meter = new MixMeter(timed);
         Bench.runPrepared(timed, meter);
         for (MixMeter.SlowSet set : meter.slowSets()) {
-            contender.log("a write of %.0f ms ended at %s", set.millis(), Instant.ofEpochMilli(set.answeredEpochMillis()));
+            contender.log(
+                    "a write of %.0f ms ended at %s", set.millis(), Instant.ofEpochMilli(set.answeredEpochMillis()));
         }
         contender.add(phase.word() + ": p50 of writes", "ms", meter.setMillis(50));
         contender.add(phase.word() + ": p99 of writes", "ms", meter.setMillis(99));
@@ -120,13 +125,17 @@ public final class QuietDay {
 
     private void watch(Clients writers, String label) throws IOException {
         pause(Phase.RESTART);
-        contender.add(label + ": longest write at the others", "ms", writers.takeLatencies().getMaxValue() / 1e6);
+        contender.add(
+                label + ": longest write at the others",
+                "ms",
+                writers.takeLatencies().getMaxValue() / 1e6);
     }
 
     private int findFollower() throws IOException {
         for (int server = 0; server < SERVERS; server++) {
             InetSocketAddress address = ensemble.addresses().get(server);
-            if (FourLetterWord.ask(address.getHostString(), address.getPort(), "srvr", TIMEOUT_MILLIS).contains("Mode: follower")) {
+            if (FourLetterWord.ask(address.getHostString(), address.getPort(), "srvr", TIMEOUT_MILLIS)
+                    .contains("Mode: follower")) {
                 return server;
             }
         }
