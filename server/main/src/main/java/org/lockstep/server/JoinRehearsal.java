@@ -18,6 +18,18 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
     private volatile boolean isDecided;
     private volatile boolean isRunning;
 
+    /** On any other thread, an uncaught exception ends the process. */
+    private static final class ScratchThreads extends ThreadGroup {
+        ScratchThreads() {
+            super("lockstep-warm-up");
+        }
+
+        @Override
+        public void uncaughtException(Thread thread, Throwable failure) {
+            LOG.warn("The warm-up has failed, so clients will wait longer: {}", failure.toString());
+        }
+    }
+
     JoinRehearsal(ServerConfig config) {
         this.config = config;
     }
@@ -28,7 +40,7 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
             isDecided = true;
             if (wanted && hasResources()) {
                 isRunning = true;
-                Thread thread = new Thread(this::rehearse, "lockstep-warm-up");
+                Thread thread = new Thread(new ScratchThreads(), this::rehearse, "lockstep-warm-up");
                 thread.setDaemon(true);
                 thread.start();
             }
