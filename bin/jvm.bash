@@ -41,6 +41,10 @@ find_tuning() {
     # A member that is still compiling delays everybody's writes. Less inlining halves the optimizing compiler's work.
     if grep -Eqs '^[[:space:]]*(server\.|dynamicConfigFile)' "$1"; then
         TUNING+=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=7)
+        # Eight times the defaults spread that work thinly under a light load. Higher ones keep a saturated server slow for minutes.
+        user_sets 'Tier4|CompileThreshold|TieredCompilation|CompilationMode' ||
+            TUNING+=(-XX:Tier4InvocationThreshold=40000 -XX:Tier4MinInvocationThreshold=4800
+                -XX:Tier4CompileThreshold=120000 -XX:Tier4BackEdgeThreshold=320000)
     fi
     # By default, an idle JVM wakes up 24 times a second to update jstat's counters and to look for unused monitors.
     TUNING+=(-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=1000)

@@ -42,6 +42,7 @@ class StartFlagsTest {
         String flags = "-XX:+PrintCommandLineFlags -version";
         String said = run(flags, "bash", SCRIPT.toString(), "start-foreground", ensemble.toString());
         assertTrue(said.contains("-XX:FreqInlineSize="), said);
+        assertTrue(said.contains("-XX:Tier4InvocationThreshold="), said);
         assertFalse(start(flags).contains("Inline"));
     }
 
