@@ -43,7 +43,16 @@ final class LeakingClient {
     }
 
     boolean create() {
-        JuteWriter create = request(OpCode.CREATE, count).writeBuffer(new byte[VALUE_BYTES]);
+        return create(VALUE_BYTES);
+    }
+
+    /** Creates an empty znode, and then sets its data. */
+    boolean createAndFill() {
+        return create(0) && set(count - 1);
+    }
+
+    private boolean create(int bytes) {
+        JuteWriter create = request(OpCode.CREATE, count).writeBuffer(new byte[bytes]);
         create.writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone");
         int error = call(create.writeInt(0));
         boolean exists = error == ErrorCode.OK || error == ErrorCode.NODE_EXISTS;
@@ -61,7 +70,18 @@ final class LeakingClient {
 
     /** Adds to the log, but not to the state. */
     boolean overwrite() {
-        JuteWriter setData = request(OpCode.SET_DATA, 0).writeBuffer(new byte[VALUE_BYTES]);
+        return set(0);
+    }
+
+    boolean overwriteInMulti() {
+        JuteWriter multi = ClientLine.request(XID, OpCode.MULTI);
+        multi.writeInt(OpCode.SET_DATA).writeBoolean(false).writeInt(-1);
+        multi.writeString("/leak0").writeBuffer(new byte[VALUE_BYTES]).writeInt(-1);
+        return call(multi.writeInt(-1).writeBoolean(true).writeInt(-1)) == ErrorCode.OK;
+    }
+
+    private boolean set(int number) {
+        JuteWriter setData = request(OpCode.SET_DATA, number).writeBuffer(new byte[VALUE_BYTES]);
         return call(setData.writeInt(-1)) == ErrorCode.OK;
     }
 

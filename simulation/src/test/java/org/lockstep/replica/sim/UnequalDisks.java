@@ -207,13 +207,13 @@ final class UnequalDisks {
     private void needAfterManyOverwrites() {
         others.forEach(machine -> machine.volume().leaveFree(4 * LARGE_BYTES));
         small.volume().leaveFree(4 * BACKLOG_BYTES);
-        missWhile(() -> write(leak::overwrite, 3 * BACKLOG_BYTES));
+        missWhile(() -> write(leak::overwriteInMulti, 3 * BACKLOG_BYTES));
         requireWrites();
     }
 
     private void needAfterDeletedLeak() {
         missWhile(() -> {
-            write(leak::create, BACKLOG_BYTES);
+            write(leak::createAndFill, BACKLOG_BYTES);
             write(leak::delete, BACKLOG_BYTES);
         });
         pass(10 * SECOND);

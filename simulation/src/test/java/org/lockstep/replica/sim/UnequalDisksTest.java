@@ -47,13 +47,13 @@ class UnequalDisksTest {
         A_BASE_MUST_ALWAYS_FIT_TWICE(
                 Scenario.NEEDED_AFTER_OVERWRITES,
                 "no write completes",
-                edit(HEADROOM, "isLastResort ? size.createBytes() : bytes", "bytes")),
+                edit(HEADROOM, "isLastResort ? size.growthBytes() : bytes", "bytes")),
         A_SECOND_ATTEMPT_REUSES_NOTHING(
                 Scenario.NEEDED_AFTER_MANY_OVERWRITES,
                 "no write completes",
                 edit(HEADROOM, "bytes - reusedBytes", "bytes")),
         DELETED_ZNODES_TAKE_NO_SPACE(
-                Scenario.NEEDED_AFTER_A_DELETED_LEAK, EXITS, edit(HEADROOM, "size.createBytes()", "0")),
+                Scenario.NEEDED_AFTER_A_DELETED_LEAK, EXITS, edit(HEADROOM, "size.growthBytes()", "0")),
         A_BASE_NEEDS_NO_SPACE_IN_THE_STATE(
                 Scenario.NEEDED_AFTER_A_LEAK, EXITS, edit(HEADROOM, "max(stateGrowth.getAsLong(),", "min(0,")),
         ANY_FEED_IS_STORED(Scenario.NEEDED_FOR_THE_VIEW, EXITS, edit(HEADROOM, "if (bytes == 0)", "if (true)")),

@@ -66,7 +66,7 @@ public final class Headroom implements CatchUpSpace {
         growthBytes = value ? stateGrowth.getAsLong() : 0;
     }
 
-    /** While this is set, the overwrites in a base need space only in the log. */
+    /** While this is set, repeated overwrites in a base need space only in the log. */
     void setLastResort(boolean value) {
         isLastResort = value;
     }
@@ -129,7 +129,7 @@ public final class Headroom implements CatchUpSpace {
         public boolean admits(List<LogRange> parts) {
             parts.forEach(size::add);
             long bytes = size.bytes();
-            long applyBytes = Math.max(stateGrowth.getAsLong(), isLastResort ? size.createBytes() : bytes);
+            long applyBytes = Math.max(stateGrowth.getAsLong(), isLastResort ? size.growthBytes() : bytes);
             long neededBytes = Math.max(0, bytes - reusedBytes) + applyBytes;
             boolean admits = bytes == 0 || neededBytes <= availableAtStart && fits(applyBytes);
             setRefused(admits ? 0 : neededBytes);
