@@ -2,6 +2,7 @@ package org.lockstep.server;
 
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.files.NativeHeap;
 import org.lockstep.replica.view.JoinWarmUp;
 import org.lockstep.server.config.ServerConfig;
 import org.slf4j.Logger;
@@ -13,6 +14,10 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
     private static final Logger LOG = LoggerFactory.getLogger(JoinRehearsal.class);
     /** The scratch servers are outside the memory budget. */
     private static final long HEAP_BYTES_MIN = 200 << 20;
+    /** With less, the warm-up outlasts the time that the join waits for it. */
+    private static final long MILLICORES_MIN = 1000;
+    /** The compilers keep their memory for five seconds after they have used it. */
+    private static final long TRIM_DELAY_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private final ServerConfig config;
     private volatile boolean isDecided;
@@ -38,7 +43,7 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
     public boolean run(boolean wanted) {
         if (!isDecided) {
             isDecided = true;
-            if (wanted && hasResources()) {
+            if (wanted && hasResources() && allowsOpenPorts()) {
                 isRunning = true;
                 Thread thread = new Thread(new ScratchThreads(), this::rehearse, "lockstep-warm-up");
                 thread.setDaemon(true);
@@ -48,22 +53,37 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
         return isRunning;
     }
 
-    /** The start script adds flags only for a tight CPU or memory limit. */
+    /** The start script adds flags only for a tight limit. */
     private static boolean hasResources() {
-        return Runtime.getRuntime().maxMemory() >= HEAP_BYTES_MIN
-                && ResourceLimits.ofThisProcess().flags().isEmpty();
+        ResourceLimits limits = ResourceLimits.ofThisProcess();
+        return Runtime.getRuntime().maxMemory() >= HEAP_BYTES_MIN && limits.millicores() >= MILLICORES_MIN && limits.flags().isEmpty();
+    }
+
+    /** Any local user can connect to the scratch servers, and they would log in with this JVM's JAAS file. */
+    private boolean allowsOpenPorts() {
+        return config.clientPort() >= 0 && config.requiredAuthSchemes().isEmpty() && System.getProperty("java.security.auth.login.config") == null;
     }
 
     private void rehearse() {
+        long startNanos = System.nanoTime();
         try {
-            long startNanos = System.nanoTime();
-            if (WarmUp.isPossible(config) && WarmUp.rehearseJoin()) {
-                LOG.info(
-                        "Warmed up for {} ms to join the view",
-                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+            if (!WarmUp.isPossible(config) || !WarmUp.rehearseJoin()) {
+                return;
             }
+            System.gc(); // frees the scratch servers' direct buffers, usually before anybody waits for this server
+            LOG.info("Warmed up for {} ms to join the view", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         } finally {
             isRunning = false;
+        }
+        trimLater();
+    }
+
+    private static void trimLater() {
+        try {
+            TimeUnit.NANOSECONDS.sleep(TRIM_DELAY_NANOS);
+            NativeHeap.trim();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -17,6 +17,7 @@ import org.lockstep.bench.load.Meter;
 import org.lockstep.bench.load.MixMeter;
 import org.lockstep.bench.load.Workload;
 import org.lockstep.bench.machine.CpuUsage;
+import org.lockstep.bench.machine.ProcessFigures;
 import org.lockstep.bench.models.CloudVolumes;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.ScriptedEnsemble;
@@ -121,6 +122,8 @@ public final class QuietDay {
             ensemble.startServer(follower);
             watch(writers, "its return");
         }
+        pause(Phase.QUIET);
+        contender.add("its private memory afterwards", "MiB", ProcessFigures.privateMebibytes(ensemble.pids().get(follower)));
     }
 
     private void watch(Clients writers, String label) throws IOException {
