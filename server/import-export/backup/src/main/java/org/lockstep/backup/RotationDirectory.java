@@ -11,7 +11,9 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -108,15 +110,23 @@ final class RotationDirectory implements BackupWriter.Destination, AutoCloseable
     /**
      * Keeps {@code keep} backups up to and including {@code verified}, and deletes the older ones. It keeps more if
      * those span less time than regular rotations would, so that a series of gaps cannot wipe out the history.
+     * The last backup of another ensemble stays, because servers that have lost their disks come back as an empty one.
      */
     void prune(Entry verified, int keep, Duration period, Consumer<String> log) throws IOException {
         List<Entry> entries = list();
         Duration wanted = period.multipliedBy(keep - 1);
         Duration span = Duration.ZERO;
         int kept = 0;
+        Set<String> ensembles = new HashSet<>();
         for (int i = entries.indexOf(verified); i >= 0; i--) {
             Entry entry = entries.get(i);
-            if (kept >= keep && span.compareTo(wanted) >= 0) {
+            boolean isLastOfEnsemble = entry.isComplete()
+                    && ensembles.add(String.valueOf(entry.origin().ensembleId()));
+            boolean isExpired = kept >= keep && span.compareTo(wanted) >= 0;
+            if (isExpired && isLastOfEnsemble) {
+                log.accept("Keeping " + entry.state()
+                        + ", the last backup of another ensemble; delete it when you no longer need it");
+            } else if (isExpired) {
                 Files.deleteIfExists(entry.state());
                 Files.deleteIfExists(BackupFiles.orderOf(entry.state()));
                 Files.deleteIfExists(ResumeFile.beside(entry.state()));

@@ -56,6 +56,20 @@ class RotationDirectoryTest {
     }
 
     @Test
+    void theLastBackupOfALostEnsembleStays() throws IOException {
+        try (RotationDirectory directory = new RotationDirectory(path)) {
+            for (int hour = 0; hour < 4; hour++) {
+                Path state = path.resolve("state." + hour);
+                directory.claim(state, origin(hour, hour < 2 ? "a" : "b"));
+                Files.createFile(state);
+                Files.createFile(BackupFiles.orderOf(state));
+            }
+            directory.prune(directory.list().get(3), 1, Duration.ofHours(1), line -> {});
+        }
+        assertEquals(List.of(path.resolve("state.1"), path.resolve("state.3")), BackupFiles.list(path));
+    }
+
+    @Test
     void anotherEnsembleCannotReplaceABackupWithTheSameZxid() throws IOException {
         Path state = path.resolve("state.100000000");
         try (RotationDirectory directory = new RotationDirectory(path)) {
