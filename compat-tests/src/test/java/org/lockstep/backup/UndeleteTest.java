@@ -10,7 +10,10 @@ import static org.lockstep.backup.BackedUpServer.assertContains;
 import static org.lockstep.backup.BackedUpServer.createTree;
 
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -26,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.clients.Await;
+import org.lockstep.zkfiles.ZooKeeperDataException;
+import org.lockstep.zkfiles.io.Progress;
 
 /** {@code lockstep restore} with the directory of a backup that is still being written. */
 @Tag("slow")
@@ -72,9 +77,14 @@ class UndeleteTest {
         assertNull(app.exists("/app", false));
 
         app.create("/app", "default".getBytes(UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        assertContains(site.undelete(0, "/app"), "3030 missing znodes (+), 1 to overwrite", "100 % restoring znodes");
+        assertContains(
+                site.undelete(0, "/app"),
+                "3030 missing znodes (+)",
+                "~ /app (data)",
+                "kept the newer data or ACL of 1 znode",
+                "100 % restoring znodes");
         assertEquals(3030, app.getAllChildrenNumber("/app"));
-        assertEquals("/app", data("/app"));
+        assertEquals("default", data("/app"));
         assertEquals("latest", data("/app/d7/n7"));
         assertThrows(KeeperException.NoAuthException.class, () -> data("/app/d0/n99"));
     }
@@ -103,6 +113,58 @@ class UndeleteTest {
         assertContains(site.undelete(0, "/partial"), "6 znodes below /partial");
         assertEquals(12, app.getAllChildrenNumber("/partial"));
         assertEquals("newer", data("/partial/d1"));
+    }
+
+    @Test
+    void anEarlierCleanupNeitherHidesTheMistakeNorCostsWrites() throws Exception {
+        createTree(app, "/cleaned", 40, 0);
+        for (int i = 0; i < 12; i++) {
+            app.delete("/cleaned/d" + i, -1);
+            app.setData("/cleaned", ("step " + i).getBytes(UTF_8), -1);
+        }
+        ZKUtil.deleteRecursive(site.connect(), "/cleaned", 1000);
+        String list = site.undelete(1, "/cleaned");
+        assertContains(list, "29 znodes by session");
+        Matcher advice = Pattern.compile("largest with --deletion (\\w+), .* --deletion (\\w+)")
+                .matcher(list);
+        assertTrue(advice.find(), list);
+        site.undelete(0, "/cleaned", "--deletion", advice.group(1));
+        assertEquals(28, app.getAllChildrenNumber("/cleaned"));
+        site.undelete(0, "/cleaned", "--deletion", advice.group(2));
+        assertEquals(40, app.getAllChildrenNumber("/cleaned"));
+        assertEquals("step 11", data("/cleaned"));
+    }
+
+    @Test
+    void aStaleBackupDoesNotChooseAnOldDeletion() throws Exception {
+        createTree(app, "/stale", 1, 0);
+        app.delete("/stale/d0", -1);
+        site.awaitBackedUp();
+        Clock tomorrow = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
+        Undelete undelete = new Undelete(site.backups, "/stale", tomorrow, Progress.silent(), line -> {}, line -> {});
+        Restore.Target target = new Restore.Target(site.server.connectString(), null, Map.of());
+        Exception refusal = assertThrows(ZooKeeperDataException.class, () -> undelete.run(target, null, false));
+        assertContains(refusal.getMessage(), "the backups end at");
+        assertNull(app.exists("/stale/d0", false));
+    }
+
+    @Test
+    void deletesThatLookRoutineCanBeUndone() throws Exception {
+        createTree(app, "/refilled", 1, 5);
+        ZKUtil.deleteRecursive(app, "/refilled/d0", 1000);
+        createTree(app, "/refilled/other", 5, 0);
+        String list = site.undelete(1, "/refilled");
+        Matcher routine = Pattern.compile("(0x\\w+) .* 6 znodes by").matcher(list);
+        assertTrue(routine.find(), list);
+        site.undelete(0, "/refilled", "--deletion", routine.group(1));
+        assertEquals(12, app.getAllChildrenNumber("/refilled"));
+    }
+
+    @Test
+    void refusesAChroot() throws Exception {
+        assertContains(
+                site.restore(2, "--undelete", "/app", "--server", site.server.connectString() + "/app"),
+                "remove the chroot");
     }
 
     @Test

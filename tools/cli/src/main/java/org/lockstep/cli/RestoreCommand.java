@@ -2,6 +2,7 @@ package org.lockstep.cli;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -83,7 +84,7 @@ final class RestoreCommand extends Tool {
     @Option(
             names = "--undelete",
             paramLabel = "PATH",
-            description = "Restore PATH as it was just before its deletion began. Needs a --follow backup.")
+            description = "Restore the missing znodes of PATH from just before its deletion. Needs a --follow backup.")
     private @Nullable String undelete;
 
     @Option(
@@ -139,6 +140,9 @@ final class RestoreCommand extends Tool {
 
     /** Also takes the audit log's form, with a space before the time and a comma before the milliseconds. */
     static Instant parseTime(String text) {
+        if (text.matches(".*T(24:00:00|23:59:60).*Z")) {
+            return Instant.parse(text); // the strict format has no end of the day and no leap second
+        }
         TemporalAccessor time = TIME.parse(text.strip().replace(' ', 'T').replace(',', '.'));
         return time.isSupported(ChronoField.OFFSET_SECONDS)
                 ? Instant.from(time)
@@ -161,7 +165,7 @@ final class RestoreCommand extends Tool {
         try {
             if (undelete != null) {
                 Long chosen = deletion == null ? null : parseZxid("--deletion", deletion);
-                new Undelete(file, undelete, progress, this::print, this::remark)
+                new Undelete(file, undelete, Clock.systemUTC(), progress, this::print, this::remark)
                         .run(target("--undelete", undelete), chosen, dryRun);
             } else if (subtree != null) {
                 Restore.Target target = target("--subtree", subtree);
@@ -185,6 +189,9 @@ final class RestoreCommand extends Tool {
         requireAtMostOne("--deletion");
         if (deletion != null && undelete == null) {
             throw usageError("--deletion works only with --undelete.");
+        }
+        if (undelete != null && server.value().orElse("").matches(".*/.+")) {
+            throw usageError("--undelete takes the full path; remove the chroot from --server.");
         }
     }
 

@@ -34,6 +34,12 @@ class RestoreTimeTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"2026-02-28T24:00:00Z", "2026-02-28T24:00:00.000Z"})
+    void takesTheEndOfADay(String time) {
+        assertEquals(Instant.parse("2026-03-01T00:00:00Z"), RestoreCommand.parseTime(time));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"2026-02-30T13:45:00", "2026-02-28", "2026-02-28T13:45:00 CET"})
     void doesNotGuess(String time) {
         assertThrows(DateTimeParseException.class, () -> RestoreCommand.parseTime(time));

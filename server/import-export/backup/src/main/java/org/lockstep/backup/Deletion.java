@@ -1,13 +1,15 @@
 package org.lockstep.backup;
 
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Deletes in a subtree that belong together.
  *
- * @param parts the first few, in the order in which they began
+ * @param parts the first and the largest few, in the order in which they began
  * @param partCount how many there are in all
  * @param isComplete whether the top of the subtree was deleted too
  * @param laterWrites how many of the deleted znodes were created or changed after the deletion began
@@ -27,5 +29,9 @@ record Deletion(List<Part> parts, int partCount, long znodes, long endMillis, bo
 
     Start start() {
         return parts.get(0).start();
+    }
+
+    Start startOfLargestPart() {
+        return Collections.max(parts, Comparator.comparingLong(Part::znodes)).start();
     }
 }

@@ -54,6 +54,7 @@ final class DeletionFinder {
     private final Set<Series> open = new LinkedHashSet<>();
     private final List<Deletion> found = new ArrayList<>();
     private int openWrites;
+    private Deletion.@Nullable Part largestRoutine;
 
     private record Written(long createdZxid, long changedZxid) {}
 
@@ -143,6 +144,14 @@ final class DeletionFinder {
     private void drop(Series series) {
         open.remove(series);
         openWrites -= series.writes.size();
+        if (series.znodes > (largestRoutine == null ? 1 : largestRoutine.znodes())) {
+            largestRoutine = new Deletion.Part(series.start, series.znodes);
+        }
+    }
+
+    /** Null if no routine series had more than one delete. A script that wipes and refills a tree looks routine too. */
+    Deletion.@Nullable Part largestRoutine() {
+        return largestRoutine;
     }
 
     /** Later zxids cannot be compared with the earlier ones. */
@@ -213,9 +222,14 @@ final class DeletionFinder {
 
     private static Deletion summarize(List<Series> all) {
         long firstZxid = all.get(0).start.zxid();
+        List<Series> largest = all.stream()
+                .skip(1)
+                .sorted(Comparator.comparingLong(series -> -series.znodes))
+                .limit(PARTS_MAX - 1)
+                .toList();
         return new Deletion(
                 all.stream()
-                        .limit(PARTS_MAX)
+                        .filter(series -> series == all.get(0) || largest.contains(series))
                         .map(series -> new Deletion.Part(series.start, series.znodes))
                         .toList(),
                 all.size(),

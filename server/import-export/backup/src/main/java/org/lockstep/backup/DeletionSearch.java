@@ -31,7 +31,11 @@ final class DeletionSearch {
      * @param range what was searched; null if no backup is usable
      * @param problems the missing or damaged parts
      */
-    record Result(List<Deletion> deletions, BackupReport.@Nullable Range range, List<String> problems) {}
+    record Result(
+            List<Deletion> deletions,
+            Deletion.@Nullable Part largestRoutine,
+            BackupReport.@Nullable Range range,
+            List<String> problems) {}
 
     /** The latest moment that has been searched, and the size of the subtree then. */
     private record End(Path backup, Moment moment, long znodes) {}
@@ -55,6 +59,7 @@ final class DeletionSearch {
         }
         return new Result(
                 finder.finish(),
+                finder.largestRoutine(),
                 first == null || end == null ? null : new BackupReport.Range(first, end.moment()),
                 problems);
     }

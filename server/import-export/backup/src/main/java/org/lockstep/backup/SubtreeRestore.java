@@ -56,7 +56,6 @@ final class SubtreeRestore implements AutoCloseable {
     private Znodes znodes;
     private boolean isDryRun;
     private boolean isUndelete;
-    private boolean overwrites = true;
     /** How many differences of each kind are listed, and how many were found. */
     private long linesMax = Long.MAX_VALUE;
     private final Map<String, Long> countsBySign = new HashMap<>();
@@ -123,25 +122,26 @@ final class SubtreeRestore implements AutoCloseable {
     }
 
     /**
-     * Like {@link #run}, but shows a summary before it writes anything, and ignores surplus znodes.
+     * Like {@link #run}, but shows a summary before it writes anything, and only creates missing znodes.
      *
-     * @param overwritesExisting false to create missing znodes only
+     * @return how many existing znodes differ from the backup
      */
-    void undelete(Connecting connecting, boolean overwritesExisting) throws IOException {
+    long undelete(Connecting connecting) throws IOException {
         boolean writes = !isDryRun;
         isUndelete = true;
-        overwrites = overwritesExisting;
         isDryRun = true;
         linesMax = PREVIEW_LINES;
         pass(connecting);
-        out.accept("To restore: " + countsBySign.getOrDefault("+", 0L) + " missing znodes (+)"
-                + (overwrites ? ", " + countsBySign.getOrDefault("~", 0L) + " to overwrite (~)" : "; existing znodes stay as they are"));
+        out.accept("To restore: " + countsBySign.getOrDefault("+", 0L) + " missing znodes (+); existing znodes stay as they are");
+        long changed = countsBySign.getOrDefault("~", 0L);
         if (writes) {
             isDryRun = false;
             linesMax = 0;
             pass(connecting);
         }
+        extraCount = changed;
         summarize();
+        return changed;
     }
 
     /** Surplus znodes earn no credit, because only later merges free their space. */
@@ -247,7 +247,7 @@ final class SubtreeRestore implements AutoCloseable {
             }
             return;
         }
-        if (!overwrites || !isBelow(path, top) || found.isEphemeral()) {
+        if (!isBelow(path, top) || found.isEphemeral()) {
             return;
         }
         boolean sameData = Arrays.equals(found.data(), node.data);
@@ -256,6 +256,9 @@ final class SubtreeRestore implements AutoCloseable {
             return;
         }
         differ("~", path, sameData ? " (ACL)" : sameAcl ? " (data)" : " (data, ACL)");
+        if (isUndelete) {
+            return;
+        }
         if (!sameData) {
             changes.add(List.of(new Znodes.Change(OpCode.SET_DATA, path, node.data, null, 0, found.version())), bytesOf(path, node));
         }
