@@ -56,12 +56,16 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
     /** The start script adds flags only for a tight limit. */
     private static boolean hasResources() {
         ResourceLimits limits = ResourceLimits.ofThisProcess();
-        return Runtime.getRuntime().maxMemory() >= HEAP_BYTES_MIN && limits.millicores() >= MILLICORES_MIN && limits.flags().isEmpty();
+        return Runtime.getRuntime().maxMemory() >= HEAP_BYTES_MIN
+                && limits.millicores() >= MILLICORES_MIN
+                && limits.flags().isEmpty();
     }
 
     /** Any local user can connect to the scratch servers, and they would log in with this JVM's JAAS file. */
     private boolean allowsOpenPorts() {
-        return config.clientPort() >= 0 && config.requiredAuthSchemes().isEmpty() && System.getProperty("java.security.auth.login.config") == null;
+        return config.clientPort() >= 0
+                && config.requiredAuthSchemes().isEmpty()
+                && System.getProperty("java.security.auth.login.config") == null;
     }
 
     private void rehearse() {
@@ -71,7 +75,9 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
                 return;
             }
             System.gc(); // frees the scratch servers' direct buffers, usually before anybody waits for this server
-            LOG.info("Warmed up for {} ms to join the view", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+            LOG.info(
+                    "Warmed up for {} ms to join the view",
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         } finally {
             isRunning = false;
         }

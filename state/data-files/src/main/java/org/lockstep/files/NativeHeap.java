@@ -17,7 +17,10 @@ public final class NativeHeap {
     /** Returns freed memory to the kernel. Only glibc needs to be asked, and only it has the call. */
     public static void trim() {
         try {
-            LibraryLoader.create(Library.class).map("trim", "malloc_trim").load("c").trim(0);
+            LibraryLoader.create(Library.class)
+                    .map("trim", "malloc_trim")
+                    .load("c")
+                    .trim(0);
         } catch (LinkageError e) {
             LoggerFactory.getLogger(NativeHeap.class).debug("Cannot use malloc_trim", e);
         }

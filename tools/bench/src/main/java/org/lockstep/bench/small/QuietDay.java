@@ -123,7 +123,10 @@ public final class QuietDay {
             watch(writers, "its return");
         }
         pause(Phase.QUIET);
-        contender.add("its private memory afterwards", "MiB", ProcessFigures.privateMebibytes(ensemble.pids().get(follower)));
+        contender.add(
+                "its private memory afterwards",
+                "MiB",
+                ProcessFigures.privateMebibytes(ensemble.pids().get(follower)));
     }
 
     private void watch(Clients writers, String label) throws IOException {
