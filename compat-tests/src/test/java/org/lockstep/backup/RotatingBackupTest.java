@@ -1,5 +1,6 @@
 package org.lockstep.backup;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.lockstep.backup.BackedUpServer.assertContains;
@@ -136,6 +137,20 @@ class RotatingBackupTest {
         ZKUtil.deleteRecursive(client, "/app", 3);
         assertContains(site.undelete(0, "/app"), "11 znodes in a gap");
         assertEquals(33, client.getAllChildrenNumber("/app"));
+    }
+
+    @Test
+    void aSmallDeleteInAGapDoesNotCostTheWritesOfThatGap() throws Exception {
+        site.startBackup("24h", 7);
+        site.killBackup();
+        Files.delete(ResumeFile.beside(site.newest()));
+        client.delete("/app/d0/n0", -1);
+        byte[] newer = "newer".getBytes(StandardCharsets.UTF_8);
+        client.setData("/app/d1/n1", newer, -1);
+        site.startBackup("24h", 7);
+        ZKUtil.deleteRecursive(client, "/app", 3);
+        assertContains(site.undelete(0, "/app"), "1 znode in a gap");
+        assertArrayEquals(newer, client.getData("/app/d1/n1", false, null));
     }
 
     /** Waits until the newest state has every write, and the backup before it reaches that far too. */

@@ -79,12 +79,7 @@ final class DeletionFinder {
     }
 
     void written(long session, String path, long zxid, boolean isCreate) {
-        long key = hash(path);
-        Written before = recent.remove(key);
-        recent.put(key, new Written(isCreate ? zxid : before == null ? 0 : before.createdZxid(), zxid));
-        if (recent.size() > RECENT_WRITES_MAX) {
-            recent.remove(recent.keySet().iterator().next());
-        }
+        remember(path, zxid, isCreate);
         Series series = latestBySession.get(session);
         if (series != null) {
             series.hasEnded = true;
@@ -92,6 +87,16 @@ final class DeletionFinder {
                 drop(series);
                 latestBySession.compute(session, (id, dropped) -> series.previous);
             }
+        }
+    }
+
+    /** Notes a znode's last write. In a gap, the session that sent it is unknown. */
+    void remember(String path, long zxid, boolean isCreate) {
+        long key = hash(path);
+        Written before = recent.remove(key);
+        recent.put(key, new Written(isCreate ? zxid : before == null ? 0 : before.createdZxid(), zxid));
+        if (recent.size() > RECENT_WRITES_MAX) {
+            recent.remove(recent.keySet().iterator().next());
         }
     }
 

@@ -69,7 +69,7 @@ final class DeletionSearch {
         if (before == null) {
             first = start;
         } else if (start.zxid() > before.moment().zxid()) {
-            bridgeGap(before, start, count(replay));
+            bridgeGap(before, start, count(replay, before.moment().zxid()));
         } else if (start.zxid() < before.moment().zxid()
                         && start.timeMillis() - PastState.APPLY_LAG_MILLIS
                                 > before.moment().timeMillis()
@@ -96,7 +96,7 @@ final class DeletionSearch {
     private void finish(PastState replay, BackupReport report) {
         Moment last = Objects.requireNonNull(report.range()).last();
         if (end == null || last.zxid() >= end.moment().zxid()) {
-            end = new End(report.file(), last, count(replay));
+            end = new End(report.file(), last, count(replay, Long.MAX_VALUE));
         }
         if (report.problem() != null) {
             addProblem(report.file(), report.problem());
@@ -109,12 +109,18 @@ final class DeletionSearch {
         }
     }
 
-    private long count(PastState replay) {
+    /** Also tells the finder about writes after {@code knownZxid}, because going back before a gap loses those. */
+    private long count(PastState replay, long knownZxid) {
         long[] znodes = {0};
         try (StoredTree tree = replay.tree()) {
             progress.begin("counting znodes", tree.nodeCount());
             tree.forEachNode((path, node) -> {
-                znodes[0] += SubtreeRestore.isBelow(path, top) && !Owner.isSession(node.owner) ? 1 : 0;
+                if (SubtreeRestore.isBelow(path, top) && !Owner.isSession(node.owner)) {
+                    znodes[0]++;
+                    if (node.mzxid > knownZxid) {
+                        finder.remember(path, node.mzxid, false);
+                    }
+                }
                 progress.add(1);
             });
         }
