@@ -1,12 +1,14 @@
 package org.lockstep.backup;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 
@@ -24,6 +26,7 @@ final class BackupChoice {
         if (files.isEmpty()) {
             throw new IOException(BackupFiles.noneIn(directory));
         }
+        refuseZooKeeperLogs(directory);
         Path highest = files.get(files.size() - 1);
         List<Path> states = statesByAge(files);
         if (states.isEmpty()) {
@@ -60,6 +63,17 @@ final class BackupChoice {
             }
         }
         return point.equals(Restore.Point.LATEST) && BackupFiles.zxidOf(highest) > bestZxid ? highest : best;
+    }
+
+    /** ZooKeeper's newest snapshot can be weeks behind its logs. */
+    private static void refuseZooKeeperLogs(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            if (files.anyMatch(file -> String.valueOf(file.getFileName()).matches("log\\.[0-9a-f]{1,16}"))) {
+                throw new ZooKeeperDataException(directory
+                        + " has ZooKeeper's transaction logs, which a restore does not replay; start the servers on that"
+                        + " data (docs/migration.md#in-place), or give one backup file to do without the logs");
+            }
+        }
     }
 
     /** The state files among {@code files}, oldest first. An unreadable one stays behind the file before it. */

@@ -7,6 +7,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.directory.DirectoryReplacement;
+import org.lockstep.files.DurableFiles;
 import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.io.ScratchFile;
 
@@ -148,10 +150,32 @@ final class RotationDirectory implements BackupWriter.Destination, AutoCloseable
         }
     }
 
-    /** Deletes the temporary files of a process that was killed. */
+    /** Deletes the temporary files of a process that was killed, and completes a backup that lacks only a rename. */
     void deleteLeftovers() throws IOException {
-        deleteMatching(path, DRAFT_PREFIX + "*.part");
+        try (DirectoryStream<Path> drafts = Files.newDirectoryStream(path, DRAFT_PREFIX + "*.part")) {
+            for (Path draft : drafts) {
+                publishIfItsStateExists(draft);
+                DirectoryReplacement.deleteTree(draft);
+            }
+        }
         deleteMatching(ScratchFile.defaultDirectory(), scratchPrefix() + "*");
+    }
+
+    /** A new order file gets its name just after its state. Without it, that backup would count as damaged. */
+    private void publishIfItsStateExists(Path draft) throws IOException {
+        OrderHeader header =
+                Files.size(draft) == OrderHeader.BYTES ? OrderHeader.decode(Files.readAllBytes(draft)) : null;
+        if (header == null) {
+            return;
+        }
+        for (Entry entry : list()) {
+            Path state = entry.state();
+            if (state.toFile().length() > Long.BYTES && KeptState.checksumOf(state) == header.stateChecksum()) {
+                Files.move(draft, BackupFiles.orderOf(state), StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.syncDirectory(path);
+                return;
+            }
+        }
     }
 
     private String scratchPrefix() throws IOException {

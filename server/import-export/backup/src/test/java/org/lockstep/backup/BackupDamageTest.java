@@ -39,6 +39,7 @@ import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.lockstep.zkfiles.SnapshotCheck;
+import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.io.Progress;
 
 /** Deletes, truncates and damages the files of a backup. Release c6746b5c wrote the originals. */
@@ -134,6 +135,37 @@ class BackupDamageTest {
     private List<String> verify() throws IOException {
         output.clear();
         return new Verification(QUIET).run(backups, output::add);
+    }
+
+    @Test
+    void aDirectoryOfZooKeeperIsNotRestoredWithoutItsLogs() throws IOException {
+        Path version2 = Files.createDirectory(directory.resolve("version-2"));
+        Path copy = Files.copy(snapshot, version2.resolve(snapshot.getFileName()));
+        assertEquals(copy, BackupChoice.choose(version2, Restore.Point.LATEST, output::add));
+
+        Files.createFile(version2.resolve("log.100000008"));
+        Exception refusal = assertThrows(
+                ZooKeeperDataException.class, () -> Restore.from(version2, Restore.Point.LATEST, QUIET, output::add));
+        assertTrue(refusal.getMessage().contains("transaction logs"), refusal::getMessage);
+    }
+
+    @Test
+    void aRotationCompletesABackupThatWasKilledBetweenItsTwoRenames() throws IOException {
+        rewriteInVersion2(UnaryOperator.identity());
+        byte[] intact = Files.readAllBytes(order);
+        Files.write(ResumeFile.beside(state), new ResumeFile(1, UUID.randomUUID(), 0, null, null).encode());
+        try (RotationDirectory rotation = new RotationDirectory(backups)) {
+            Files.write(
+                    backups.resolve("rotation1.part"),
+                    new OrderHeader(1, OrderHeader.BYTES, OrderHeader.NONE).encode());
+            rotation.deleteLeftovers();
+            assertArrayEquals(intact, Files.readAllBytes(order));
+
+            newOrder().close();
+            Files.move(order, backups.resolve("rotation2.part"));
+            rotation.deleteLeftovers();
+        }
+        assertEquals(List.of(), verify());
     }
 
     @Test
