@@ -3,10 +3,13 @@ package org.lockstep.backup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -32,12 +35,9 @@ final class BackupChoice {
         if (states.isEmpty()) {
             return highest;
         }
-        if (point.timeMillis() == Long.MAX_VALUE
-                && !states.equals(
-                        files.stream().filter(BackupFiles::hasStateName).toList())) {
-            throw new ZooKeeperDataException(
-                    directory + " has a newer backup with a lower zxid than an older one, so they are of different"
-                            + " ensembles or histories; give --to-time, or one of the files that --verify lists");
+        if (point.timeMillis() == Long.MAX_VALUE && !haveOneHistory(states)) {
+            throw new ZooKeeperDataException(directory + " has backups of different ensembles or histories;"
+                    + " give --to-time, or one of the files that --verify lists");
         }
         Path best = states.get(0);
         long bestZxid = -1;
@@ -63,6 +63,28 @@ final class BackupChoice {
             }
         }
         return point.equals(Restore.Point.LATEST) && BackupFiles.zxidOf(highest) > bestZxid ? highest : best;
+    }
+
+    /** Whether these backups, oldest first, have rising zxids and name no more than one ensemble. */
+    private static boolean haveOneHistory(List<Path> states) {
+        Set<String> ensembles = new HashSet<>();
+        long zxid = -1;
+        for (Path state : states) {
+            if (BackupFiles.zxidOf(state) < zxid) {
+                return false;
+            }
+            zxid = BackupFiles.zxidOf(state);
+            ensembleOf(state).ifPresent(ensembles::add);
+        }
+        return ensembles.size() <= 1;
+    }
+
+    private static Optional<String> ensembleOf(Path state) {
+        try {
+            return Optional.ofNullable(ResumeFile.read(state)).map(ResumeFile::ensembleId);
+        } catch (IOException notNeededForARestore) {
+            return Optional.empty();
+        }
     }
 
     /** ZooKeeper's newest snapshot can be weeks behind its logs. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code resume.ZXID}. It marks a backup as part of a rotation, and has what a new process needs to continue
- * it. A restore does not read it.
+ * it. A restore works without it.
  *
  * @param startMillis the ensemble's time when the state was saved
  * @param reader the id under which the servers keep their logs for the backup

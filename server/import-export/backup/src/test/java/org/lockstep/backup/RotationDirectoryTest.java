@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.lockstep.zkfiles.ZooKeeperDataException;
 
 /** Which backups a rotation deletes or replaces. */
 class RotationDirectoryTest {
@@ -67,6 +68,21 @@ class RotationDirectoryTest {
             directory.prune(directory.list().get(3), 1, Duration.ofHours(1), line -> {});
         }
         assertEquals(List.of(path.resolve("state.1"), path.resolve("state.3")), BackupFiles.list(path));
+    }
+
+    /** The empty ensemble that replaces a lost one can have the higher zxids. */
+    @Test
+    void aRestoreDoesNotChooseBetweenEnsembles() throws IOException {
+        try (RotationDirectory directory = new RotationDirectory(path)) {
+            for (int hour = 1; hour <= 2; hour++) {
+                Path state = path.resolve("state." + hour);
+                directory.claim(state, origin(hour, "e" + hour));
+                Files.createFile(state);
+            }
+        }
+        ZooKeeperDataException refusal =
+                assertThrows(ZooKeeperDataException.class, () -> BackupChoice.choose(path, Restore.Point.LATEST, line -> {}));
+        assertTrue(refusal.getMessage().contains("backups of different ensembles"), refusal.getMessage());
     }
 
     @Test
