@@ -22,6 +22,7 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
     private final ServerConfig config;
     private volatile boolean isDecided;
     private volatile boolean isRunning;
+    private volatile boolean isWanted;
 
     /** On any other thread, an uncaught exception ends the process. */
     private static final class ScratchThreads extends ThreadGroup {
@@ -41,6 +42,7 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
 
     @Override
     public boolean run(boolean wanted) {
+        isWanted = wanted;
         if (!isDecided) {
             isDecided = true;
             if (wanted && hasResources() && allowsOpenPorts()) {
@@ -74,7 +76,9 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
             if (!WarmUp.isPossible(config) || !WarmUp.rehearseJoin()) {
                 return;
             }
-            System.gc(); // frees the scratch servers' direct buffers, usually before anybody waits for this server
+            if (isWanted) { // in the view, all writes would wait for a full collection
+                System.gc(); // frees the scratch servers' direct buffers
+            }
             LOG.info(
                     "Warmed up for {} ms to join the view",
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));

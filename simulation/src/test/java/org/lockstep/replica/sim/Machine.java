@@ -34,6 +34,7 @@ final class Machine {
     private long stateReadsHangUntil;
     private long stateIsSlowUntil;
     private boolean dead;
+    private boolean isWarmUpWanted;
     /** Pages whose flush has failed are at risk until the next view is installed, so the power often fails in between. */
     private boolean powerFailsSoon;
 
@@ -170,6 +171,11 @@ final class Machine {
         return observer;
     }
 
+    /** What the replica has last told its rehearsal. */
+    boolean isWarmUpWanted() {
+        return isWarmUpWanted;
+    }
+
     boolean isSlow() {
         return config.slowServer() == serverId;
     }
@@ -271,7 +277,10 @@ final class Machine {
         observer = backend.observer();
         frontend = attachedFrontend;
         long warmAt = world.now() + overrides.warmUpNanos;
-        replica.setJoinRehearsal(wanted -> wanted && world.now() < warmAt);
+        replica.setJoinRehearsal(wanted -> {
+            isWarmUpWanted = wanted;
+            return world.now() < warmAt;
+        });
     }
 
     /** Only a planted I/O error may end a server, unless a script expects the failure. */

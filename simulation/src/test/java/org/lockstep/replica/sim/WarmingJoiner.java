@@ -20,12 +20,14 @@ final class WarmingJoiner {
         IT_HANGS(run -> {
             run.restart(FOR_EVER);
             require(run.joinsWithin(7 * SECOND), "a stuck warm-up keeps a voter out");
+            run.requireUnwantedWarmUp();
         }),
         A_MEMBER_CRASHES(run -> {
             run.restart(FOR_EVER);
             require(!run.joinsWithin(SECOND), "a cold server joins");
             run.simulation.machine(2).kill(false);
             require(run.joinsWithin(2 * SECOND), "writes wait for a warm-up");
+            run.requireUnwantedWarmUp();
             run.simulation.machine(2).start();
         }),
         ALL_RESTART(run -> {
@@ -67,6 +69,12 @@ final class WarmingJoiner {
         require(simulation.world().runTo(() -> !joiner.isUp(), 10 * SECOND), "it does not stop");
         joiner.overrides.warmUpNanos = warmUpNanos;
         joiner.start();
+    }
+
+    private void requireUnwantedWarmUp() {
+        require(
+                simulation.world().runTo(() -> !joiner.isWarmUpWanted(), SECOND / 2),
+                "the warm-up may still pause a member");
     }
 
     private boolean joinsWithin(long nanos) {

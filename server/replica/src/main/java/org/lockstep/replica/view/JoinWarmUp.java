@@ -21,7 +21,11 @@ public final class JoinWarmUp {
     public interface Rehearsal {
         Rehearsal NONE = wanted -> false;
 
-        /** The first call decides whether it runs at all. Returns whether it is running. */
+        /**
+         * The first call decides whether it runs at all. Returns whether it is running.
+         *
+         * @param wanted false once the join no longer waits for it. It must then not pause this process
+         */
         boolean run(boolean wanted);
     }
 
@@ -46,7 +50,9 @@ public final class JoinWarmUp {
         EnsembleMember core = current.core();
         Role role = core.status().role();
         if (heldCore != null) {
-            if (!rehearsal.run(true) || nanoTime.getAsLong() - heldSinceNanos > WAIT_NANOS_MAX) {
+            boolean isOverdue = nanoTime.getAsLong() - heldSinceNanos > WAIT_NANOS_MAX;
+            boolean isRunning = rehearsal.run(!isOverdue && !role.isInView());
+            if (isOverdue || !isRunning) {
                 if (heldCore == core) {
                     core.handle(new Input.WarmingUp(false));
                 }
