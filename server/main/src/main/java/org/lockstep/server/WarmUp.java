@@ -48,8 +48,8 @@ final class WarmUp {
     /** The JVM compiles a method after 200 calls. */
     private static final int CLIENTS = 300;
 
-    /** The files of the scratch servers. */
-    private static final long WARM_UP_BYTES = 10 << 20;
+    /** The files of the scratch servers, each of which preallocates 18 MiB for its log. */
+    private static final long WARM_UP_BYTES = 60 << 20;
     /** Only the running server knows what it claims of the free space. */
     private static final DiskSpace.Usage USUAL_CLAIMS = new DiskSpace.Usage(32 << 20, 0, 0, 1);
 

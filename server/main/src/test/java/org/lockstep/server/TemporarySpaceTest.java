@@ -37,6 +37,23 @@ class TemporarySpaceTest {
         assertFalse(WarmUp.isPossible(ServerConfig.of(settings)));
     }
 
+    /** Each of the three scratch servers preallocates 18 MiB. */
+    @Test
+    void aWarmUpNeedsSpaceForThePreallocatedLogs() throws Exception {
+        long freeBytes = FreeBytes.at(directory);
+        long unclaimedBytes = freeBytes - 32 * MEBIBYTE;
+        long reserveBytes = (unclaimedBytes - 35 * MEBIBYTE) / 3 * 2; // half as much again stays free
+        Properties settings = new Properties();
+        settings.setProperty("dataDir", directory.toString());
+        settings.setProperty("clientPort", "0");
+        settings.setProperty("diskReserveBytes", Long.toString(reserveBytes));
+
+        boolean isPossible = WarmUp.isPossible(ServerConfig.of(settings));
+
+        boolean othersFreedSpace = FreeBytes.at(directory) > freeBytes + MEBIBYTE;
+        assertTrue(!isPossible || othersFreedSpace);
+    }
+
     @Test
     void znodesWithoutDataCountAsWell() {
         fillDisk();
