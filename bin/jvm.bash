@@ -8,6 +8,8 @@ readonly NATIVE_MIB=128
 readonly INITIAL_HEAP_MIB=96
 
 readonly OTHER_COLLECTOR='\+Use(Serial|Parallel|Shenandoah|Z)GC|-UseG1GC|(\+Never|-Always)ActAsServerClassMachine'
+# The launcher also takes -mx.
+readonly MAX_HEAP='-X?mx|-XX:MaxHeapSize='
 readonly INITIAL_HEAP='-Xm[sn]|(Initial|Min|SoftMax)HeapSize|InitialRAM|NewSize'
 # Such a file may contain any flag.
 readonly FLAG_FILE='-XX:(VMOptionsFile|Flags)=|[[:space:]]@'
@@ -33,7 +35,7 @@ find_tuning() {
     # The heap starts small and grows with the load. Unlike -Xms, this suits any -Xmx.
     [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *InitialRAM* ]] || TUNING+=(-XX:InitialRAMPercentage=0)
     # Below this size G1 leaves the young generation only one or two regions, and collects every few seconds.
-    if (($(users_size '-Xmx|-XX:MaxHeapSize=') >= 2 * INITIAL_HEAP_MIB)) && ! user_sets "$INITIAL_HEAP|$FLAG_FILE"; then
+    if (($(users_size "$MAX_HEAP") >= 2 * INITIAL_HEAP_MIB)) && ! user_sets "$INITIAL_HEAP|$FLAG_FILE"; then
         TUNING+=("-Xms${INITIAL_HEAP_MIB}m")
     fi
     # Otherwise loading the server's own classes starts a marking cycle.
@@ -53,8 +55,9 @@ find_tuning() {
 
 # users_size REGEX: prints the size in MiB that the last such flag gives, or 0 if it is missing or not decimal.
 users_size() {
-    local unit=1 pattern='^0*([0-9]+)([kKmMgGtT]?)$'
-    if ! { user_sets ".*[[:space:]]($1)([^[:space:]]*)" && [[ ${BASH_REMATCH[2]} =~ $pattern ]]; }; then
+    local unit=1 quote=$'["\']?' # the JVM removes quotes from its own variables
+    local pattern="^0*([0-9]+)([kKmMgGtT]?)$quote\$"
+    if ! { user_sets ".*[[:space:]]$quote($1)([^[:space:]]*)" && [[ ${BASH_REMATCH[2]} =~ $pattern ]]; }; then
         echo 0
         return
     fi
@@ -96,7 +99,7 @@ find_limit_flags() {
         if [[ -n $millicores ]] && ((millicores < OPTIMIZER_MILLICORES)); then
             user_sets 'TieredStopAtLevel|TieredCompilation|CompilationMode' || LIMIT_FLAGS+=(-XX:TieredStopAtLevel=1)
         fi
-        if [[ -n $mebibytes ]] && ! heap_fits "$(users_size '-Xmx|-XX:MaxHeapSize=')" "$mebibytes"; then
+        if [[ -n $mebibytes ]] && ! heap_fits "$(users_size "$MAX_HEAP")" "$mebibytes"; then
             keep_heap_small "$mebibytes"
         fi
     fi

@@ -52,10 +52,13 @@ class StartFlagsTest {
         String ours = "-XX:MinHeapSize=" + (96 << 20);
 
         assertTrue(start(flags).contains(ours));
-        for (String given : List.of("-Xmx64m", "-XX:InitialHeapSize=32m", "-XX:InitialRAMPercentage=1")) {
+        for (String given : List.of("-Xmx64m", "-mx64m", "-XX:InitialHeapSize=32m", "-XX:InitialRAMPercentage=1")) {
             String said = start(given + " " + flags);
             assertTrue(said.contains("Runtime Environment") && !said.contains(ours), said);
         }
+        String quoted = "_JAVA_OPTIONS=\"-Xmx64m\"";
+        String said = run(flags, "env", quoted, "bash", SCRIPT.toString(), "start-foreground", emptyConfig());
+        assertTrue(said.contains("Runtime Environment"), said);
     }
 
     @Test
