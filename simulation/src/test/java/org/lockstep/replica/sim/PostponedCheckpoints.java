@@ -3,6 +3,7 @@ package org.lockstep.replica.sim;
 import static org.lockstep.replica.sim.SimulationFailure.require;
 import static org.lockstep.replica.sim.World.SECOND;
 
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.Position;
@@ -20,6 +21,7 @@ final class PostponedCheckpoints {
         MUCH_LOG(PostponedCheckpoints::muchLog),
         LARGE_DELETES(PostponedCheckpoints::largeDeletes),
         CRASH(PostponedCheckpoints::crash),
+        POWER_LOSS(PostponedCheckpoints::powerLoss),
         NEW_VIEW(PostponedCheckpoints::newView);
 
         private final Consumer<PostponedCheckpoints> script;
@@ -47,6 +49,9 @@ final class PostponedCheckpoints {
 
     static void run(Scenario scenario, long number) {
         PostponedCheckpoints run = new PostponedCheckpoints(number);
+        if (scenario == Scenario.POWER_LOSS) {
+            run.machines().forEach(machine -> machine.overrides.options = run.quiet.overrides.options);
+        }
         run.simulation.runScript(() -> {
             run.trickle(run.quiet, 3);
             scenario.script.accept(run);
@@ -87,6 +92,22 @@ final class PostponedCheckpoints {
         quiet.start();
         simulation.awaitWhole();
         require(quiet.copies() == 0, "a short crash costs a state transfer");
+    }
+
+    /** Here all three postpone, so only their logs have the last writes. */
+    private void powerLoss() {
+        IntStream.range(0, 3).forEach(i -> require(client.create(), "a create fails"));
+        require(trickle(quiet, 10) == 0, "the checkpoint is not postponed");
+        machines().forEach(machine -> machine.kill(true));
+        machines().forEach(Machine::start);
+        simulation.awaitWhole();
+        for (Machine machine : machines()) {
+            require(machine.state().approximateDataSize() >= client.leakedBytes(), "a power loss destroys writes");
+        }
+    }
+
+    private List<Machine> machines() {
+        return IntStream.rangeClosed(1, 3).mapToObj(simulation::machine).toList();
     }
 
     private void newView() {

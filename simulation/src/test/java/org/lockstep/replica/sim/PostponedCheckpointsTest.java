@@ -21,6 +21,10 @@ class PostponedCheckpointsTest {
                 Scenario.CRASH,
                 "costs a state transfer",
                 edit(SCHEDULE, "!isRecent(nextNeeded, KEPT_POSTPONEMENTS)", "true")),
+        A_POSTPONED_CHECKPOINT_TRIMS_THE_LOG(
+                Scenario.POWER_LOSS,
+                "no view of all",
+                edit("replica/checkpoint/Checkpoints", "checkpointer.skip();", "log.deleteBelow(applier.applied());")),
         DELETES_FREE_NOTHING(Scenario.LARGE_DELETES, "follows large deletes", edit(SCHEDULE, "Math.abs(", "("));
 
         private final ScriptedFault planted;
