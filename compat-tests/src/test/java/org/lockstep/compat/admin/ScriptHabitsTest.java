@@ -154,6 +154,11 @@ class ScriptHabitsTest {
         Run serving = awaitStatus("\nView: ");
         assertEquals(0, serving.code());
         assertTrue(serving.out().matches("Client port found: .*\nMode: (leader|follower)\n"), serving.toString());
+
+        // A playbook's next step is often one call of status.
+        Run restart = member(1, "restart");
+        assertEquals(0, restart.code(), restart.toString());
+        assertFalse(restart.err().contains("warming up"), restart.toString());
     }
 
     @Test

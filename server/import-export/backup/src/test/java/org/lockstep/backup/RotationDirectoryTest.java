@@ -80,8 +80,8 @@ class RotationDirectoryTest {
                 Files.createFile(state);
             }
         }
-        ZooKeeperDataException refusal =
-                assertThrows(ZooKeeperDataException.class, () -> BackupChoice.choose(path, Restore.Point.LATEST, line -> {}));
+        ZooKeeperDataException refusal = assertThrows(
+                ZooKeeperDataException.class, () -> BackupChoice.choose(path, Restore.Point.LATEST, line -> {}));
         assertTrue(refusal.getMessage().contains("backups of different ensembles"), refusal.getMessage());
     }
 

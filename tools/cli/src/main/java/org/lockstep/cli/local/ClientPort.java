@@ -42,6 +42,10 @@ final class ClientPort {
         return reply.stream().anyMatch(line -> line.startsWith("Mode: "));
     }
 
+    static boolean isWarmingUp(List<String> reply) {
+        return reply.stream().anyMatch(line -> line.contains("is warming up"));
+    }
+
     static boolean isWaiting(List<String> reply) {
         return reply.stream().anyMatch(line -> line.contains("not currently serving"));
     }

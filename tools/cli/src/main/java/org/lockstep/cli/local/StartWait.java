@@ -24,7 +24,7 @@ public final class StartWait {
     private static final int LIMIT_MILLIS = 30_000;
     /** ZooKeeper's rule, for a process whose ports are unknown: it counts as started if it lives this long. */
     private static final int BLIND_MILLIS = 1_000;
-    /** How long a server gets for its next step once its peer port, or its client port, is open. */
+    /** How long a server gets for its next step once it has opened its peer port or client port, or has warmed up. */
     private static final int STEP_MILLIS = 2_000;
 
     private static final String STILL_STARTING = "The server is running, but is not listening for clients yet."
@@ -87,7 +87,13 @@ public final class StartWait {
         }
         long deadline = now() + (missing.servers().isEmpty() ? STEP_MILLIS : 0);
         List<String> reply = ClientPort.srvr(address);
-        while (!ClientPort.isServing(reply) && pauseUntil(deadline)) {
+        while (!ClientPort.isServing(reply)) {
+            if (ClientPort.isWarmingUp(reply)) {
+                deadline = Math.min(now() + STEP_MILLIS, startedMillis + LIMIT_MILLIS);
+            }
+            if (!pauseUntil(deadline)) {
+                break;
+            }
             reply = ClientPort.srvr(address);
         }
         return ClientPort.isWaiting(reply) ? Optional.of(missing.explain(reply)) : Optional.empty();
