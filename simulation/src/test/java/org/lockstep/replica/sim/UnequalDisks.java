@@ -55,6 +55,8 @@ final class UnequalDisks {
         NEEDED_AFTER_A_LEAK(UnequalDisks::needAfterLeak),
         /** The same, and the many ephemerals that it knows have expired, which frees next to nothing. */
         NEEDED_AFTER_A_LEAK_AND_AN_EXPIRY(UnequalDisks::needAfterLeakAndExpiry),
+        /** The same after a leak, but the small disk holds only its log. */
+        NEEDED_WITH_A_SMALL_LOG_DISK(UnequalDisks::needWithSmallLogDisk),
         /** The leak is deleted bit by bit, and resumes just when the full server has deleted its own state. */
         LEAK_IS_DELETED(run -> {
             run.outgrow(BACKLOG_BYTES);
@@ -238,6 +240,12 @@ final class UnequalDisks {
         });
         pass(10 * SECOND);
         require(hasStopped(), "the full server does not say so%n%s", simulation);
+    }
+
+    private void needWithSmallLogDisk() {
+        small.volume().moveStateAway();
+        missAndRestart(leak::create);
+        requireWrites();
     }
 
     private void registerEphemerals() {

@@ -47,7 +47,7 @@ class UnequalDisksTest {
         A_BASE_MUST_ALWAYS_FIT_TWICE(
                 Scenario.NEEDED_AFTER_OVERWRITES,
                 "no write completes",
-                edit(HEADROOM, "isLastResort ? size.growthBytes() : bytes", "bytes")),
+                edit(HEADROOM, "isLastResort ? growthBesideLog() : bytes", "bytes")),
         A_SECOND_ATTEMPT_REUSES_NOTHING(
                 Scenario.NEEDED_AFTER_MANY_OVERWRITES,
                 "no write completes",

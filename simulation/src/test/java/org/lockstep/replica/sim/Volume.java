@@ -40,6 +40,7 @@ final class Volume {
     private ReserveFileUse reserveFileUse = ReserveFileUse.KEEP;
     private boolean hasReleasedReserveFile;
     private boolean hasHadSize;
+    private boolean holdsState = true;
     private long logBytes;
     private long importBytes;
     private long lastOfferBytes;
@@ -64,6 +65,11 @@ final class Volume {
         resize(newSizeBytes);
     }
 
+    /** From now on this is the disk of {@code dataLogDir}, and the state has an unlimited one. */
+    void moveStateAway() {
+        holdsState = false;
+    }
+
     /** Another program takes or frees space. */
     void leaveFree(long bytes) {
         resize(bytes == UNLIMITED ? UNLIMITED : usedBytes() + bytes);
@@ -85,7 +91,7 @@ final class Volume {
 
     private long usedBytes() {
         logBytes = Math.max(logBytes, machine.disk().bytes());
-        return logBytes + machine.stored().bytes() + importBytes + reserveFileBytes;
+        return logBytes + (holdsState ? machine.stored().bytes() + importBytes : 0) + reserveFileBytes;
     }
 
     long freeBytes() {
@@ -112,7 +118,7 @@ final class Volume {
             measuredAt = simulation.world().now();
             growReserveFile();
             long freeBytes = freeBytes();
-            space = space.next(freeBytes, freeBytes, reserveBytes, DiskSpace.Usage.NONE);
+            space = space.next(holdsState ? freeBytes : UNLIMITED / 2, freeBytes, reserveBytes, DiskSpace.Usage.NONE);
             measurement = new FreeSpace(
                     space.isLow() ? DiskLevel.LOW : DiskLevel.NORMAL,
                     freeBytes,
@@ -202,7 +208,7 @@ final class Volume {
                         other -> Math.min(other.stored().bytes(), other.state().approximateDataSize()))
                 .min()
                 .orElse(0);
-        return othersBytes - machine.state().approximateDataSize() - TOLERANCE_BYTES > freeBytes();
+        return holdsState && othersBytes - machine.state().approximateDataSize() - TOLERANCE_BYTES > freeBytes();
     }
 
     private boolean isBehind(Machine other) {

@@ -129,11 +129,16 @@ public final class Headroom implements CatchUpSpace {
         public boolean admits(List<LogRange> parts) {
             parts.forEach(size::add);
             long bytes = size.bytes();
-            long applyBytes = Math.max(stateGrowth.getAsLong(), isLastResort ? size.growthBytes() : bytes);
+            long applyBytes = Math.max(stateGrowth.getAsLong(), isLastResort ? growthBesideLog() : bytes);
             long neededBytes = Math.max(0, bytes - reusedBytes) + applyBytes;
             boolean admits = bytes == 0 || neededBytes <= availableAtStart && fits(applyBytes);
             setRefused(admits ? 0 : neededBytes);
             return admits;
+        }
+
+        /** The part of the base's growth for which the state has no space of its own. */
+        private long growthBesideLog() {
+            return Math.max(0, size.growthBytes() - space().stateOnlyBytes());
         }
 
         @Override
