@@ -57,6 +57,8 @@ final class UnequalDisks {
         NEEDED_AFTER_A_LEAK_AND_AN_EXPIRY(UnequalDisks::needAfterLeakAndExpiry),
         /** The same after a leak, but the small disk holds only its log. */
         NEEDED_WITH_A_SMALL_LOG_DISK(UnequalDisks::needWithSmallLogDisk),
+        /** The same after a leak that fits only with its reserve file, which must not grow back too early. */
+        NEEDED_AFTER_A_LEAK_THAT_JUST_FITS(UnequalDisks::needAfterLeakThatJustFits),
         /** The leak is deleted bit by bit, and resumes just when the full server has deleted its own state. */
         LEAK_IS_DELETED(run -> {
             run.outgrow(BACKLOG_BYTES);
@@ -246,6 +248,12 @@ final class UnequalDisks {
         small.volume().moveStateAway();
         missAndRestart(leak::create);
         requireWrites();
+    }
+
+    private void needAfterLeakThatJustFits() {
+        small.volume().leaveFree(2 * BACKLOG_BYTES);
+        missAndRestart(leak::create);
+        require(world.runTo(small::isHealthy, 10 * SECOND), "the needed server stays out%n%s", simulation);
     }
 
     private void registerEphemerals() {

@@ -58,9 +58,7 @@ class UnequalDisksTest {
                 Scenario.NEEDED_AFTER_A_LEAK, EXITS, edit(HEADROOM, "max(stateGrowth.getAsLong(),", "min(0,")),
         ANY_FEED_IS_STORED(Scenario.NEEDED_FOR_THE_VIEW, EXITS, edit(HEADROOM, "if (bytes == 0)", "if (true)")),
         THE_RESERVE_FILE_TAKES_THE_COPYS_SPACE(
-                Scenario.LEAK_IS_DELETED_AFTER_A_RESTART,
-                DELETES,
-                edit(POLICY, "status().serves() ? Reserve", "true ? Reserve")),
+                Scenario.LEAK_IS_DELETED_AFTER_A_RESTART, DELETES, edit(POLICY, "mayGrow ? Reserve", "true ? Reserve")),
         THE_COPY_CANNOT_GROW(
                 Scenario.LEAK_IS_DELETED,
                 DELETES,

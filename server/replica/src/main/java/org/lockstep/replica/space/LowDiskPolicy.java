@@ -203,7 +203,9 @@ public final class LowDiskPolicy {
         restartSince = isRestarting && !wasRestarting ? nanoTime.getAsLong() : restartSince;
         boolean writesWait = isRecovering && isCertainlyNeeded();
         boolean fileSuffices = headroom.fits(headroom.neededBytes() - space.releasableBytes());
-        ReserveFileUse use = status().serves() ? ReserveFileUse.GROW : ReserveFileUse.KEEP;
+        // The core serves before the base of its view is applied, and the state still needs the space for that.
+        boolean mayGrow = status().serves() && !current.isInTransition();
+        ReserveFileUse use = mayGrow ? ReserveFileUse.GROW : ReserveFileUse.KEEP;
         if (writesWait && fileSuffices || isRecovering && status().role().isInView()) {
             use = ReserveFileUse.RELEASE;
         }
