@@ -73,7 +73,7 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
     private void rehearse() {
         long startNanos = System.nanoTime();
         try {
-            if (!WarmUp.isPossible(config) || !WarmUp.rehearseJoin()) {
+            if (!WarmUp.isPossible(config) || !WarmUp.rehearseJoin(() -> isWanted)) {
                 return;
             }
             if (isWanted) { // in the view, all writes would wait for a full collection

@@ -54,7 +54,7 @@ public final class TrainingRun {
             }
             ManagementFactory.getPlatformMBeanServer();
             WarmUp.rehearseHandover(false);
-            WarmUp.rehearseJoin();
+            WarmUp.rehearseJoin(() -> true);
             if (!load.isZero()) {
                 collectProfiles(directory, load);
             }

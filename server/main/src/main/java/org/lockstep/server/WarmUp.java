@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.files.DiskSpace;
@@ -86,9 +87,13 @@ final class WarmUp {
         run(standalone ? 1 : ENSEMBLE_SIZE, WarmUp::handOver);
     }
 
-    /** A scratch server leaves its view and joins again. Returns whether that worked. */
-    static boolean rehearseJoin() {
-        return run(ENSEMBLE_SIZE, WarmUp::leaveAndJoin);
+    /**
+     * A scratch server leaves its view and joins again. Returns false if that failed.
+     *
+     * @param isWanted once this is false, the remaining steps would only take CPU time from the real join
+     */
+    static boolean rehearseJoin(BooleanSupplier isWanted) {
+        return run(ENSEMBLE_SIZE, servers -> leaveAndJoin(servers, isWanted));
     }
 
     /** A failure only makes the real thing slower. */
@@ -129,15 +134,21 @@ final class WarmUp {
         }
     }
 
-    private static void leaveAndJoin(ScratchServers servers) throws IOException, StartException {
+    private static void leaveAndJoin(ScratchServers servers, BooleanSupplier isWanted)
+            throws IOException, StartException {
         List<LockstepServer> members = servers.start();
+        if (!isWanted.getAsBoolean()) {
+            return;
+        }
         try (ScratchClients clients = new ScratchClients()) {
             clients.connect(members.get(1), 1);
             exercise(clients, "/before");
             members.get(0).close();
             exercise(clients, "/without");
-            ScratchServers.awaitServing(servers.start(servers.firstConfig(), new InheritedListeners()));
-            exercise(clients, "/after");
+            if (isWanted.getAsBoolean()) {
+                ScratchServers.awaitServing(servers.start(servers.firstConfig(), new InheritedListeners()));
+                exercise(clients, "/after");
+            }
         }
     }
 
