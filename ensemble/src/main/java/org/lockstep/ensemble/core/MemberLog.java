@@ -116,6 +116,12 @@ public interface MemberLog extends AutoCloseable {
      */
     void stage(ViewRecord value, LogRange range, boolean whole);
 
+    /** The size of the file that {@link #stage} writes to. It never shrinks. On the log thread. */
+    long fileBytes();
+
+    /** The free space inside that file. On the log thread. */
+    long reusableBytes();
+
     /** The values that are staged. On the log thread. */
     List<ViewRecord> staged();
 

@@ -354,6 +354,14 @@ public final class DiskLog implements AutoCloseable {
         }
     }
 
+    long fileBytes() {
+        return read(false, txn -> env.usedBytes());
+    }
+
+    long reusableBytes() {
+        return read(false, this::freePages) * env.pageBytes();
+    }
+
     /** Pages that hold nothing; those that list them are taken for such too. */
     private long freePages(Txn<ByteBuffer> txn) {
         return env.usedBytes() / env.pageBytes() - MetaPages.COUNT - areas[0].table().pages(txn) - areas[1].table().pages(txn)

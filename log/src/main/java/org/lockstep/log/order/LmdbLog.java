@@ -341,6 +341,16 @@ public final class LmdbLog implements MemberLog {
     }
 
     @Override
+    public long fileBytes() {
+        return disk.fileBytes();
+    }
+
+    @Override
+    public long reusableBytes() {
+        return disk.reusableBytes();
+    }
+
+    @Override
     public List<ViewRecord> staged() {
         return copy.upTo() == null ? List.of() : disk.member().staged();
     }

@@ -161,6 +161,23 @@ class MemberLogCopyTest {
     }
 
     @Test
+    void theNextProcessReusesThePagesOfAnUnfinishedBase() {
+        installOwnStaleLog();
+        log.beginCopy(nth(20));
+        ViewRecord view = Views.view(5, RANKS, Trim.of(39, 39, 39));
+        log.stage(view, range(nth(20), nth(150)), false);
+        reopen(true);
+
+        log.stage(view, range(nth(20), nth(21)), false);
+        LogRange next = range(nth(21), nth(120));
+        assertTrue(log.reusableBytes() >= next.bytes(), log.reusableBytes() + " bytes");
+        long fileBytes = log.fileBytes();
+        log.stage(view, next, false);
+
+        assertEquals(fileBytes, log.fileBytes());
+    }
+
+    @Test
     void stagingAdds() {
         installOwnStaleLog();
         log.beginCopy(nth(20));

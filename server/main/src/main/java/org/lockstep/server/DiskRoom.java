@@ -205,8 +205,8 @@ final class DiskRoom implements AutoCloseable {
             releasableBytes += file.releasableBytes(reserveBytes.getAsLong());
             releasedBytes += file.missingBytes(reserveBytes.getAsLong());
         }
-        freeSpace = new FreeSpace(level, space.leastBytes(), space.unclaimedBytes(), reserve, space.stateOnlyBytes(), releasableBytes,
-                releasedBytes);
+        freeSpace = new FreeSpace(level, space.leastBytes(), space.unclaimedBytes(), reserve, space.stateOnlyBytes(),
+                space.logOnlyBytes(), releasableBytes, releasedBytes);
         usedPercent = volumes.usedPercent(space);
         logChange(before, space);
     }

@@ -243,6 +243,16 @@ final class SimLog implements MemberLog {
     }
 
     @Override
+    public long fileBytes() {
+        return process.machine().volume().logFileBytes();
+    }
+
+    @Override
+    public long reusableBytes() {
+        return fileBytes() - disk.bytes();
+    }
+
+    @Override
     public List<ViewRecord> staged() {
         return List.copyOf(disk.copy.staged);
     }

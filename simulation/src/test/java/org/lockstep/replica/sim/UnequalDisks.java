@@ -49,6 +49,8 @@ final class UnequalDisks {
         NEEDED_AFTER_OVERWRITES(UnequalDisks::needAfterOverwrites),
         /** The same, but its first attempt has stored half of them before it gives up. */
         NEEDED_AFTER_MANY_OVERWRITES(UnequalDisks::needAfterManyOverwrites),
+        /** The same, and it restarts after that attempt. */
+        NEEDED_AFTER_MANY_OVERWRITES_AND_A_RESTART(UnequalDisks::needAfterManyOverwritesAndRestart),
         /** The same after a leak that was deleted again, which no announced size shows. */
         NEEDED_AFTER_A_DELETED_LEAK(UnequalDisks::needAfterDeletedLeak),
         /** The same after a leak, which fits in its log but not in its state as well. It is restarted. */
@@ -57,6 +59,8 @@ final class UnequalDisks {
         NEEDED_AFTER_A_LEAK_AND_AN_EXPIRY(UnequalDisks::needAfterLeakAndExpiry),
         /** The same after a leak, but the small disk holds only its log. */
         NEEDED_WITH_A_SMALL_LOG_DISK(UnequalDisks::needWithSmallLogDisk),
+        /** The same, but the small disk holds only its state. */
+        NEEDED_WITH_A_SMALL_STATE_DISK(UnequalDisks::needWithSmallStateDisk),
         /** The same after a leak that fits only with its reserve file, which must not grow back too early. */
         NEEDED_AFTER_A_LEAK_THAT_JUST_FITS(UnequalDisks::needAfterLeakThatJustFits),
         /** The leak is deleted bit by bit, and resumes just when the full server has deleted its own state. */
@@ -209,10 +213,22 @@ final class UnequalDisks {
     }
 
     private void needAfterManyOverwrites() {
+        missManyOverwrites();
+        requireWrites();
+    }
+
+    private void needAfterManyOverwritesAndRestart() {
+        missManyOverwrites();
+        require(world.runTo(this::hasStopped, 10 * SECOND), "the first attempt does not fail%n%s", simulation);
+        pass(SECOND);
+        restart(List.of(small));
+        requireWrites();
+    }
+
+    private void missManyOverwrites() {
         others.forEach(machine -> machine.volume().leaveFree(4 * LARGE_BYTES));
         small.volume().leaveFree(4 * BACKLOG_BYTES);
         missWhile(() -> write(leak::overwriteInMulti, 3 * BACKLOG_BYTES));
-        requireWrites();
     }
 
     private void needAfterDeletedLeak() {
@@ -247,6 +263,14 @@ final class UnequalDisks {
     private void needWithSmallLogDisk() {
         small.volume().moveStateAway();
         missAndRestart(leak::create);
+        requireWrites();
+    }
+
+    private void needWithSmallStateDisk() {
+        small.volume().moveLogAway();
+        small.volume().leaveFree(BACKLOG_BYTES + RESERVE_BYTES);
+        missAndRestart(leak::create);
+        require(!world.runTo(this::hasStopped, 3 * SECOND), "it refuses a base that fits%n%s", simulation);
         requireWrites();
     }
 

@@ -49,9 +49,13 @@ class UnequalDisksTest {
                 "no write completes",
                 edit(HEADROOM, "isLastResort ? growthBesideLog() : bytes", "bytes")),
         A_SECOND_ATTEMPT_REUSES_NOTHING(
-                Scenario.NEEDED_AFTER_MANY_OVERWRITES,
+                Scenario.NEEDED_AFTER_MANY_OVERWRITES_AND_A_RESTART,
                 "no write completes",
-                edit(HEADROOM, "bytes - reusedBytes", "bytes")),
+                edit(HEADROOM, "bytes - storedBytes - logReusableBytes", "bytes - logGrowthBytes")),
+        THE_LOG_COUNTS_AGAINST_THE_STATES_DISK(
+                Scenario.NEEDED_WITH_A_SMALL_STATE_DISK,
+                "refuses a base that fits",
+                edit(HEADROOM, "logBytes - logOnlyBytes", "logBytes")),
         DELETED_ZNODES_TAKE_NO_SPACE(
                 Scenario.NEEDED_AFTER_A_DELETED_LEAK, EXITS, edit(HEADROOM, "size.growthBytes()", "0")),
         A_BASE_NEEDS_NO_SPACE_IN_THE_STATE(

@@ -41,6 +41,7 @@ final class Volume {
     private boolean hasReleasedReserveFile;
     private boolean hasHadSize;
     private boolean holdsState = true;
+    private boolean holdsLog = true;
     private long logBytes;
     private long importBytes;
     private long lastOfferBytes;
@@ -70,6 +71,11 @@ final class Volume {
         holdsState = false;
     }
 
+    /** From now on this is the disk of {@code dataDir}, and the log has an unlimited one. */
+    void moveLogAway() {
+        holdsLog = false;
+    }
+
     /** Another program takes or frees space. */
     void leaveFree(long bytes) {
         resize(bytes == UNLIMITED ? UNLIMITED : usedBytes() + bytes);
@@ -90,8 +96,13 @@ final class Volume {
     }
 
     private long usedBytes() {
+        long stateBytes = holdsState ? machine.stored().bytes() + importBytes : 0;
+        return (holdsLog ? logFileBytes() : 0) + stateBytes + reserveFileBytes;
+    }
+
+    long logFileBytes() {
         logBytes = Math.max(logBytes, machine.disk().bytes());
-        return logBytes + (holdsState ? machine.stored().bytes() + importBytes : 0) + reserveFileBytes;
+        return logBytes;
     }
 
     long freeBytes() {
@@ -118,13 +129,18 @@ final class Volume {
             measuredAt = simulation.world().now();
             growReserveFile();
             long freeBytes = freeBytes();
-            space = space.next(holdsState ? freeBytes : UNLIMITED / 2, freeBytes, reserveBytes, DiskSpace.Usage.NONE);
+            space = space.next(
+                    holdsState ? freeBytes : UNLIMITED / 2,
+                    holdsLog ? freeBytes : UNLIMITED / 2,
+                    reserveBytes,
+                    DiskSpace.Usage.NONE);
             measurement = new FreeSpace(
                     space.isLow() ? DiskLevel.LOW : DiskLevel.NORMAL,
                     freeBytes,
                     space.unclaimedBytes(),
                     reserveBytes,
                     space.stateOnlyBytes(),
+                    space.logOnlyBytes(),
                     releasableBytes(),
                     fullReserveFileBytes - reserveFileBytes);
         }

@@ -90,6 +90,11 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
         return stateBytes - leastBytes() + usage.reusableBytes();
     }
 
+    /** The space beyond {@link #leastBytes} that the log can use, but znodes cannot. */
+    public long logOnlyBytes() {
+        return logBytes - leastBytes();
+    }
+
     /** The claims on the state's disk. They use the space inside {@code state.mdb} first. */
     public long claimedBytes() {
         return Math.max(0, usage.claimedBytes() - usage.reusableBytes());

@@ -18,6 +18,8 @@ import org.slf4j.LoggerFactory;
 final class BaseReceiver implements BulkReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(BaseReceiver.class);
     private static final long COMMIT_BYTES = 8 << 20;
+    /** Only a commit shows how much space the parts take, because they can reuse that of an earlier attempt. */
+    private static final long TIGHT_COMMIT_BYTES = 1 << 20;
 
     /** What comes of it; on the main event loop, once. */
     interface Outcome {
@@ -108,7 +110,7 @@ final class BaseReceiver implements BulkReceiver {
             return;
         }
         untakenChunks++;
-        if (gatheredBytes >= COMMIT_BYTES) {
+        if (gatheredBytes >= (space.spareBytes() < COMMIT_BYTES ? TIGHT_COMMIT_BYTES : COMMIT_BYTES)) {
             stage(false, this::onPartStaged);
         }
         takeChunks();
@@ -135,13 +137,17 @@ final class BaseReceiver implements BulkReceiver {
         gatheredAfter = range.end();
         views.clear();
         slots.clear();
+        long bytes = gatheredBytes;
         gatheredBytes = 0;
         commits++;
-        space.storing();
         stalls.workBegins();
         log.execute(held -> {
+            long fileBytes = held.fileBytes();
             boolean fits = stage(held, range, whole);
+            long grownBytes = held.fileBytes() - fileBytes;
+            long reusableBytes = held.reusableBytes();
             loop.execute(() -> {
+                space.stored(bytes, grownBytes, reusableBytes);
                 commits--;
                 stalls.workEnds();
                 then.onOver(fits);

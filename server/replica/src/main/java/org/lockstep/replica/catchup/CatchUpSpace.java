@@ -25,7 +25,15 @@ public interface CatchUpSpace {
         /** Whether to take these parts too. */
         boolean admits(List<LogRange> parts);
 
-        /** All parts that were admitted go to the log now. */
-        void storing();
+        /** The space that is left beside all that was admitted. */
+        long spareBytes();
+
+        /**
+         * The log has taken this many more bytes of the base.
+         *
+         * @param grownBytes by how much its file has grown for them
+         * @param reusableBytes the free space inside that file now, such as that of an earlier attempt
+         */
+        void stored(long bytes, long grownBytes, long reusableBytes);
     }
 }

@@ -9,6 +9,7 @@ import org.lockstep.state.sessions.DiskLevel;
  * @param unclaimedBytes the part of {@code freeBytes} that merges and deletes do not need
  * @param reserveBytes {@code diskReserveBytes}
  * @param stateOnlyBytes further space that only znodes can use: on their own disk, or inside {@code state.mdb}
+ * @param logOnlyBytes further space that only the log can use, on its own disk
  * @param releasableBytes what the reserve file would give up for a catch-up
  * @param releasedBytes what that file lacks of its full size, for instance because a start has shrunk it
  */
@@ -19,10 +20,11 @@ public record FreeSpace(
         long unclaimedBytes,
         long reserveBytes,
         long stateOnlyBytes,
+        long logOnlyBytes,
         long releasableBytes,
         long releasedBytes) {
     public static final FreeSpace UNLIMITED =
-            new FreeSpace(DiskLevel.NORMAL, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 0, 0);
+            new FreeSpace(DiskLevel.NORMAL, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 0, 0, 0);
 
     private static final long VOTE_BYTES_MAX = 4 << 20;
 

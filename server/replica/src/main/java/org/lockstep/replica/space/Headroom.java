@@ -30,8 +30,6 @@ public final class Headroom implements CatchUpSpace {
     private long refusedBytes;
     private long refusedInViewId;
     private boolean wasRefusedAsLastResort;
-    private long stagedBytes;
-    private long stagedInViewId;
 
     private FreeSpace lastMeasurement = FreeSpace.UNLIMITED;
     /** Feeds that were admitted since the last measurement, and just before it. It may show none of them yet. */
@@ -100,7 +98,6 @@ public final class Headroom implements CatchUpSpace {
         boolean admits =
                 fits(growthBytes) && fits(COPIES * (bytes + admittedBytes + admittedEarlierBytes) + unwrittenBytes);
         admittedBytes += admits ? bytes : 0;
-        stagedBytes = admits ? 0 : stagedBytes; // the feeds take that space
         return admits;
     }
 
@@ -111,10 +108,6 @@ public final class Headroom implements CatchUpSpace {
 
     @Override
     public Base beginBase() {
-        if (stagedInViewId != decidedViewId()) {
-            stagedInViewId = decidedViewId();
-            stagedBytes = 0;
-        }
         return new IncomingBase();
     }
 
@@ -122,18 +115,28 @@ public final class Headroom implements CatchUpSpace {
     private final class IncomingBase implements Base {
         private final BaseSize size = new BaseSize();
         private final long availableAtStart = availableBytes();
-        /** Each attempt starts from the beginning, and reuses the space that an earlier one has taken in the log. */
-        private final long reusedBytes = stagedBytes;
+        private final long logOnlyBytes = space().logOnlyBytes();
+        private long storedBytes;
+        private long logGrowthBytes;
+        private long logReusableBytes;
+        private long neededBytes;
 
         @Override
         public boolean admits(List<LogRange> parts) {
             parts.forEach(size::add);
             long bytes = size.bytes();
             long applyBytes = Math.max(stateGrowth.getAsLong(), isLastResort ? growthBesideLog() : bytes);
-            long neededBytes = Math.max(0, bytes - reusedBytes) + applyBytes;
+            long logBytes = logGrowthBytes + Math.max(0, bytes - storedBytes - logReusableBytes);
+            neededBytes = besideState(logBytes) + applyBytes;
             boolean admits = bytes == 0 || neededBytes <= availableAtStart && fits(applyBytes);
-            setRefused(admits ? 0 : neededBytes);
+            // The next attempt reuses what this one has taken.
+            setRefused(admits ? 0 : neededBytes - besideState(logGrowthBytes));
             return admits;
+        }
+
+        /** The part of the log's growth for which the log has no space of its own. */
+        private long besideState(long logBytes) {
+            return Math.max(0, logBytes - logOnlyBytes);
         }
 
         /** The part of the base's growth for which the state has no space of its own. */
@@ -142,8 +145,15 @@ public final class Headroom implements CatchUpSpace {
         }
 
         @Override
-        public void storing() {
-            stagedBytes = Math.max(stagedBytes, size.bytes());
+        public long spareBytes() {
+            return availableAtStart - neededBytes;
+        }
+
+        @Override
+        public void stored(long bytes, long grownBytes, long reusableBytes) {
+            storedBytes += bytes;
+            logGrowthBytes += grownBytes;
+            logReusableBytes = reusableBytes;
         }
     }
 
