@@ -65,7 +65,7 @@ public final class DiskPace {
         }
     }
 
-    /** A member with a stuck disk cannot promise, and the others would wait for it. Leaving is always safe. */
+    /** Whether a record or a flush of the whole log has waited for too long. */
     public boolean isStuck() {
         return stall.nanos() > slowTimeoutNanos();
     }
