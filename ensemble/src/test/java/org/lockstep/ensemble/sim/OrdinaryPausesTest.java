@@ -96,6 +96,26 @@ class OrdinaryPausesTest {
     }
 
     @Test
+    void theWarmUpDoesNotShortenANewMembersGrace() {
+        Outage outage = Outage.withManyClients(1, 3);
+        outage.runFor(15 * SECOND); // until the lag timeout has settled
+        outage.node(3).kill(false);
+        outage.runFor(SECOND);
+        outage.node(3).start();
+        outage.node(3).setWarmingUp(true);
+        outage.runFor(WARM_UP_NANOS);
+        assertEquals(List.of(1, 2), outage.members());
+        outage.node(3).setWarmingUp(false);
+        outage.runFor(7 * SECOND);
+
+        outage.node(3).pause(500 * MILLI);
+        outage.runFor(SECOND);
+        assertEquals(List.of(1, 2), outage.members());
+        outage.runFor(5 * SECOND);
+        assertEquals(List.of(1, 2, 3), outage.members());
+    }
+
+    @Test
     void aRestartedServerThatWarmsUpIsSoonAMember() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Outage outage = Outage.withManyClients(seed, 3);

@@ -128,6 +128,10 @@ final class SimNode {
         input(process, mine -> mine.handle(lowDisk));
     }
 
+    void setWarmingUp(boolean active) {
+        input(process, mine -> mine.handle(new Input.WarmingUp(active)));
+    }
+
     /** From now on its state on disk stays as it is, so it cannot reveal what a log has lost. */
     void skipCheckpoints() {
         skipsCheckpoints = true;

@@ -106,7 +106,9 @@ public final class Peers {
         Histories.Claim claim;
         public long heardAt = NEVER;
         public long statusAt = NEVER;
-        long firstHeardAt;
+        /** When that process was first heard, and later when it was first seen as a member. */
+        long newSince;
+        boolean hasBeenMember;
         long joinAt = NEVER;
         long joinViewId;
         Position joinPosition;
@@ -148,7 +150,8 @@ public final class Peers {
         Peer peer = of(from.serverId());
         if (!from.equals(peer.member)) {
             peer.member = from;
-            peer.firstHeardAt = context.now;
+            peer.newSince = context.now;
+            peer.hasBeenMember = false;
             peer.status = null;
             peer.settings = null;
             peer.lag = null;
@@ -174,6 +177,8 @@ public final class Peers {
         if (peer.status == null || peer.status.liveViewId() != viewId || peer.status.cutOff() != cutOff) {
             peer.status = new Message.Status(viewId, viewId, false, cutOff);
             peer.joinAt = NEVER;
+            peer.newSince = peer.hasBeenMember ? peer.newSince : context.now;
+            peer.hasBeenMember = true;
             context.penalties.joined(serverId);
         }
         peer.statusAt = context.running.now();

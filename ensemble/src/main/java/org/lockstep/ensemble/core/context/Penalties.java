@@ -80,12 +80,12 @@ public final class Penalties {
         }
     }
 
-    /** Whether that process runs on another server, and has not been known here for long. */
+    /** Whether that process runs on another server, and is new here or in the view. */
     private boolean isWarmingUp(MemberId process) {
         Peers.Peer peer = context.peers.of(process.serverId());
         return peer != null
                 && context.peers.isReachable(process)
-                && context.now - peer.firstHeardAt < timeouts(WARM_UP_TIMEOUTS);
+                && context.now - peer.newSince < timeouts(WARM_UP_TIMEOUTS);
     }
 
     /** Rule P6: the next attempt to admit that process waits for its penalty, because each one stops the view. */
