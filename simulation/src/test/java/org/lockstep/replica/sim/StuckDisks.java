@@ -14,10 +14,12 @@ final class StuckDisks {
     private static final long STUCK_NANOS = Timeouts.DEFAULTS.slowNanos() + 3 * SECOND;
 
     enum Scenario {
-        /** Shared storage pauses. The view change must end as soon as the storage is back. */
-        ALL_WHILE_VOTING(3, StuckDisks::stickAllWhileVoting),
         /** The others go on without that member, which must not keep its clients waiting. */
-        ONE_WHILE_INSTALLING(5, StuckDisks::stickOneWhileInstalling);
+        ONE_WHILE_INSTALLING(5, StuckDisks::stickOneWhileInstalling),
+        /** The other voters have restarted. They are a majority, but start no ballot while they hear a member. */
+        THE_LAST_MEMBER(3, StuckDisks::stickLastMembers),
+        /** The same with two such members. */
+        THE_LAST_TWO_MEMBERS(5, StuckDisks::stickLastMembers);
 
         private final int voters;
         private final Consumer<StuckDisks> script;
@@ -55,18 +57,6 @@ final class StuckDisks {
         });
     }
 
-    private void stickAllWhileVoting() {
-        List<Machine> survivors = machines.subList(1, machines.size());
-        survivors.forEach(machine -> machine.disk().stick(true));
-        machines.get(0).kill(false);
-        boolean oneLeaves = world.runTo(() -> !survivors.stream().allMatch(StuckDisks::serves), STUCK_NANOS);
-        require(!oneLeaves, "a member that the next view needs drops its clients%n%s", simulation);
-        survivors.forEach(machine -> machine.disk().stick(false));
-        WriteProbe probe = new WriteProbe(simulation);
-        probe.requireWrites(2 * SECOND, SECOND);
-        probe.stop();
-    }
-
     private void stickOneWhileInstalling() {
         Machine stuck = machines.get(2);
         machines.get(0).kill(false);
@@ -74,6 +64,17 @@ final class StuckDisks {
         require(installs, "no view is installed%n%s", simulation);
         stuck.disk().stick(true);
         require(world.runTo(() -> !serves(stuck), STUCK_NANOS), "a hung member keeps its clients%n%s", simulation);
+    }
+
+    private void stickLastMembers() {
+        int minority = machines.size() / 2;
+        machines.subList(0, minority).forEach(machine -> machine.disk().stick(true));
+        List<Machine> majority = machines.subList(minority, machines.size());
+        majority.forEach(machine -> machine.kill(false));
+        majority.forEach(Machine::start);
+        WriteProbe probe = new WriteProbe(simulation);
+        probe.requireWrites(2 * STUCK_NANOS, SECOND);
+        probe.stop();
     }
 
     private static boolean serves(Machine machine) {

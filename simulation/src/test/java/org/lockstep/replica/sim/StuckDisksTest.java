@@ -19,21 +19,23 @@ class StuckDisksTest {
             Path.of("../ensemble/src/main/java/org/lockstep/ensemble/core/member/InView.java");
 
     enum Fault {
-        A_VOTING_MEMBER_LEAVES(Scenario.ALL_WHILE_VOTING, "drops its clients", "lifecycle.isInstalling() && ", ""),
-        AN_INSTALLING_MEMBER_STAYS(
-                Scenario.ONE_WHILE_INSTALLING, "keeps its clients", "context.diskPace.isStuck()", "false");
+        THE_LAST_MEMBER_STAYS(Scenario.THE_LAST_MEMBER, "no write completes"),
+        AN_INSTALLING_MEMBER_STAYS(Scenario.ONE_WHILE_INSTALLING, "keeps its clients");
 
         private final ScriptedFault planted;
 
-        Fault(Scenario scenario, String violation, String original, String faulty) {
+        Fault(Scenario scenario, String violation) {
             planted = new ScriptedFault(
-                    StuckDisks.class, scenario, violation, List.of(new SourceEdit(IN_VIEW, original, faulty)));
+                    StuckDisks.class,
+                    scenario,
+                    violation,
+                    List.of(new SourceEdit(IN_VIEW, "if (diskIsStuck)", "if (false)")));
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void aMemberLeavesOnlyIfThatHelps(Scenario scenario) {
+    void aMemberWithAHungDiskLeaves(Scenario scenario) {
         LongStream.rangeClosed(1, SEEDS)
                 .forEach(seed -> assertDoesNotThrow(() -> StuckDisks.run(scenario, seed), "seed " + seed));
     }

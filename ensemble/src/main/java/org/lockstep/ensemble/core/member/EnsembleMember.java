@@ -224,7 +224,7 @@ public final class EnsembleMember {
         }
         lifecycle.tick();
         context.diskPace.tick();
-        lifecycle.handler().tick();
+        lifecycle.handler().tick(context.diskPace.isStuck());
         context.schedule.endTick();
     }
 

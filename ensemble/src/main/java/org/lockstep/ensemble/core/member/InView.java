@@ -60,9 +60,8 @@ final class InView implements RoleHandler {
     }
 
     @Override
-    public void tick() {
-        // Rule D5: until it has installed the view, it cannot learn that the others have gone on without it.
-        if (lifecycle.isInstalling() && context.diskPace.isStuck()) {
+    public void tick(boolean diskIsStuck) {
+        if (diskIsStuck) { // rule D5
             lifecycle.exclude("it timed out waiting for its disk");
         } else {
             context.leases.tick(context.now - deliveredAt > context.options.failureTimeoutNanos());

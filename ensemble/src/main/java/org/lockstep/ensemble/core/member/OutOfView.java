@@ -29,7 +29,7 @@ final class OutOfView implements RoleHandler {
     }
 
     @Override
-    public void tick() {
+    public void tick(boolean diskIsStuck) {
         if (outside.onlyFollows() && lifecycle.role().servesClients() && outside.isUpToDate()) {
             context.schedule.tickBy(context.now + context.options.resendNanos());
         } else {

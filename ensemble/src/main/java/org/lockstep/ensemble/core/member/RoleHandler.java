@@ -22,7 +22,7 @@ interface RoleHandler {
     /** Before the first tick, and after an exclusion. */
     RoleHandler IDLE = new RoleHandler() {};
 
-    default void tick() {}
+    default void tick(boolean diskIsStuck) {}
 
     /** Returns false to leave the message to the handling that all roles share. */
     default boolean onMessage(MemberId from, Message message) {
