@@ -242,6 +242,9 @@ final class UnequalDisks {
 
     private void needAfterLeak() {
         missAndRestart(leak::create);
+        pass(6 * SECOND);
+        require(small.volume().reserveFileBytes() == RESERVE_BYTES, "it spends its reserve file in vain");
+        require(small.volume().logFileBytes() < BACKLOG_BYTES / 2, "its log has grown in vain");
         for (int i = 0; i < 3; i++) {
             pass(6 * SECOND);
             require(hasStopped(), "the full server does not say so%n%s", simulation);

@@ -47,11 +47,13 @@ class UnequalDisksTest {
         A_BASE_MUST_ALWAYS_FIT_TWICE(
                 Scenario.NEEDED_AFTER_OVERWRITES,
                 "no write completes",
-                edit(HEADROOM, "isLastResort ? growthBesideLog() : bytes", "bytes")),
+                edit(HEADROOM, "isLastResort ? leastApplyBytes", "false ? 0")),
         A_SECOND_ATTEMPT_REUSES_NOTHING(
                 Scenario.NEEDED_AFTER_MANY_OVERWRITES_AND_A_RESTART,
                 "no write completes",
-                edit(HEADROOM, "bytes - storedBytes - logReusableBytes", "bytes - logGrowthBytes")),
+                edit(HEADROOM, "expectedBytes - storedBytes - logReusableBytes", "expectedBytes - logGrowthBytes")),
+        NEW_ZNODES_NEED_NO_SPACE_IN_THE_LOG(
+                Scenario.NEEDED_AFTER_A_LEAK, "in vain", edit(HEADROOM, "leastBacklog.getAsLong()", "0")),
         THE_LOG_COUNTS_AGAINST_THE_STATES_DISK(
                 Scenario.NEEDED_WITH_A_SMALL_STATE_DISK,
                 "refuses a base that fits",

@@ -26,10 +26,11 @@ public final class Headroom implements CatchUpSpace {
     private boolean usesLastQuarter;
     private boolean isLastResort;
     private LongSupplier stateGrowth = () -> 0;
+    private LongSupplier leastBacklog = () -> 0;
     private long growthBytes;
     private long refusedBytes;
+    private long refusedAsLastResortBytes;
     private long refusedInViewId;
-    private boolean wasRefusedAsLastResort;
 
     private FreeSpace lastMeasurement = FreeSpace.UNLIMITED;
     /** Feeds that were admitted since the last measurement, and just before it. It may show none of them yet. */
@@ -59,6 +60,11 @@ public final class Headroom implements CatchUpSpace {
         stateGrowth = bytes;
     }
 
+    /** @param bytes the least size of the log that this server lacks */
+    void setLeastBacklog(LongSupplier bytes) {
+        leastBacklog = bytes;
+    }
+
     /** Whether that growth must fit before any of the backlog is stored. To be called with every tick. */
     void setChecksGrowth(boolean value) {
         growthBytes = value ? stateGrowth.getAsLong() : 0;
@@ -76,8 +82,8 @@ public final class Headroom implements CatchUpSpace {
 
     /** The least that catching up is known to need. A refusal lapses with its view, whose base may never be needed. */
     long neededBytes() {
-        boolean isStillRefused = refusedInViewId == decidedViewId() && (wasRefusedAsLastResort || !isLastResort);
-        return Math.max(growthBytes, isStillRefused ? refusedBytes : 0);
+        long refused = isLastResort ? refusedAsLastResortBytes : refusedBytes;
+        return Math.max(growthBytes, refusedInViewId == decidedViewId() ? refused : 0);
     }
 
     boolean fits(long bytes) {
@@ -94,7 +100,8 @@ public final class Headroom implements CatchUpSpace {
             admittedEarlierBytes = admittedBytes;
             admittedBytes = 0;
         }
-        setRefused(fits(COPIES * bytes) ? 0 : COPIES * bytes);
+        long refused = fits(COPIES * bytes) ? 0 : COPIES * bytes;
+        setRefused(refused, refused);
         boolean admits =
                 fits(growthBytes) && fits(COPIES * (bytes + admittedBytes + admittedEarlierBytes) + unwrittenBytes);
         admittedBytes += admits ? bytes : 0;
@@ -119,18 +126,23 @@ public final class Headroom implements CatchUpSpace {
         private long storedBytes;
         private long logGrowthBytes;
         private long logReusableBytes;
+        private boolean isLogGrowing;
         private long neededBytes;
 
         @Override
         public boolean admits(List<LogRange> parts) {
             parts.forEach(size::add);
             long bytes = size.bytes();
-            long applyBytes = Math.max(stateGrowth.getAsLong(), isLastResort ? growthBesideLog() : bytes);
-            long logBytes = logGrowthBytes + Math.max(0, bytes - storedBytes - logReusableBytes);
+            long leastApplyBytes = Math.max(stateGrowth.getAsLong(), growthBesideLog());
+            long applyBytes = isLastResort ? leastApplyBytes : Math.max(leastApplyBytes, bytes);
+            // Until the log grows, it may already hold the rest from an earlier attempt, and trying costs no space.
+            long expectedBytes = isLogGrowing ? Math.max(bytes, leastBacklog.getAsLong()) : bytes;
+            long logBytes = logGrowthBytes + Math.max(0, expectedBytes - storedBytes - logReusableBytes);
             neededBytes = besideState(logBytes) + applyBytes;
             boolean admits = bytes == 0 || neededBytes <= availableAtStart && fits(applyBytes);
             // The next attempt reuses what this one has taken.
-            setRefused(admits ? 0 : neededBytes - besideState(logGrowthBytes));
+            long furtherLogBytes = besideState(logBytes) - besideState(logGrowthBytes);
+            setRefused(admits ? 0 : furtherLogBytes + applyBytes, admits ? 0 : furtherLogBytes + leastApplyBytes);
             return admits;
         }
 
@@ -154,13 +166,14 @@ public final class Headroom implements CatchUpSpace {
             storedBytes += bytes;
             logGrowthBytes += grownBytes;
             logReusableBytes = reusableBytes;
+            isLogGrowing = grownBytes > bytes / 2;
         }
     }
 
-    private void setRefused(long bytes) {
+    private void setRefused(long bytes, long asLastResortBytes) {
         refusedBytes = bytes;
+        refusedAsLastResortBytes = asLastResortBytes;
         refusedInViewId = decidedViewId();
-        wasRefusedAsLastResort = isLastResort;
     }
 
     private long decidedViewId() {

@@ -110,6 +110,7 @@ public final class LowDiskPolicy {
         headroom.setStateGrowth(() ->
                 sizes.growthBytes(status().countedVoterIds(), headroom.space().livesOffReserve())
                         - headroom.space().stateOnlyBytes());
+        headroom.setLeastBacklog(() -> sizes.leastLogBytes(status().countedVoterIds()));
     }
 
     /**

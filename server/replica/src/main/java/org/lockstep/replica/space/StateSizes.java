@@ -18,8 +18,9 @@ import org.lockstep.state.machine.StateMachine;
 @NullMarked
 public final class StateSizes {
     private static final String KEY = "stateSize";
-    /** Not announced by release 0.7.0. */
+    // Release 0.7.0 does not announce these two.
     private static final String EPHEMERALS_KEY = "ephemerals";
+    private static final String ZNODES_KEY = "znodes";
 
     private static final Pattern COUNT = Pattern.compile("\\d{1,10}");
     /** The size, then the view and index of the last checkpoint. */
@@ -32,14 +33,16 @@ public final class StateSizes {
     /**
      * @param growthBytes by how much it is larger than this server's state; negative if it is smaller
      * @param claimedBytes the part of that which is only claimed for deleting ephemerals, and is not stored
+     * @param dataBytes the part that is paths and data; 0 if that is unknown
      */
-    record NewerState(Position checkpoint, long growthBytes, long claimedBytes) {}
+    record NewerState(Position checkpoint, long growthBytes, long claimedBytes, long dataBytes) {}
 
     private final StateMachine state;
     private final Supplier<Position> applied;
     private final ReplicaSettings settings;
     private byte @Nullable [] announcedMark;
     private long announcedEphemerals = -1;
+    private long announcedZnodes = -1;
 
     public StateSizes(StateMachine state, Supplier<Position> applied, ReplicaSettings settings) {
         this.state = state;
@@ -54,6 +57,10 @@ public final class StateSizes {
             if (state.ephemeralCount() != announcedEphemerals) {
                 announcedEphemerals = state.ephemeralCount();
                 settings.announce(EPHEMERALS_KEY, Long.toString(announcedEphemerals));
+            }
+            if (state.nodeCount() != announcedZnodes) {
+                announcedZnodes = state.nodeCount();
+                settings.announce(ZNODES_KEY, Long.toString(announcedZnodes));
             }
             Position checkpoint = Positions.ofMark(announcedMark);
             settings.announce(KEY, ownBytes() + " " + checkpoint.viewId() + " " + Math.max(0, checkpoint.index()));
@@ -72,21 +79,28 @@ public final class StateSizes {
         ServerSettings other = settings.announced(serverId);
         Matcher fields =
                 ANNOUNCEMENT.matcher(other == null ? "" : other.details().getOrDefault(KEY, ""));
-        if (!fields.matches()) {
+        if (other == null || !fields.matches()) {
             return Optional.empty();
         }
         Position checkpoint = new Position(Long.parseLong(fields.group(2)), Long.parseLong(fields.group(3)), 0);
-        return checkpoint.compareTo(applied.get()) > 0
-                ? Optional.of(
-                        new NewerState(checkpoint, Long.parseLong(fields.group(1)) - ownBytes(), furtherClaims(other)))
-                : Optional.empty();
+        if (checkpoint.compareTo(applied.get()) <= 0) {
+            return Optional.empty();
+        }
+        long growthBytes = Long.parseLong(fields.group(1)) - ownBytes();
+        // Negative if that server has fewer ephemerals: their claims must not hide the growth of other znodes.
+        long claimedBytes = countOf(other, EPHEMERALS_KEY)
+                .map(count -> (count - state.ephemeralCount()) * EPHEMERAL_CLAIM_BYTES)
+                .orElse(0L);
+        long dataBytes = countOf(other, ZNODES_KEY)
+                .map(count -> growthBytes - claimedBytes - (count - state.nodeCount()) * ZNODE_OVERHEAD_BYTES)
+                .orElse(0L);
+        return Optional.of(new NewerState(checkpoint, growthBytes, claimedBytes, dataBytes));
     }
 
-    /** Negative if that server has fewer ephemerals: their claims must not hide the growth of other znodes. */
-    private long furtherClaims(@Nullable ServerSettings other) {
-        String count = other == null ? "" : other.details().getOrDefault(EPHEMERALS_KEY, "");
-        long further = COUNT.matcher(count).matches() ? Long.parseLong(count) - state.ephemeralCount() : 0;
-        return further * EPHEMERAL_CLAIM_BYTES;
+    private static Optional<Long> countOf(ServerSettings other, String key) {
+        return Optional.ofNullable(other.details().get(key))
+                .filter(COUNT.asMatchPredicate())
+                .map(Long::parseLong);
     }
 
     private boolean countsEphemerals(int serverId) {
@@ -105,6 +119,15 @@ public final class StateSizes {
                 .flatMap(serverId -> of(serverId).stream())
                 .max(Comparator.comparing(NewerState::checkpoint))
                 .map(newer -> newer.growthBytes() - newer.claimedBytes())
+                .orElse(0L);
+    }
+
+    /** The least size of the log up to the newest checkpoint among these servers: it has all new paths and data. */
+    long leastLogBytes(Collection<Integer> serverIds) {
+        return serverIds.stream()
+                .flatMap(serverId -> of(serverId).stream())
+                .max(Comparator.comparing(NewerState::checkpoint))
+                .map(NewerState::dataBytes)
                 .orElse(0L);
     }
 }
