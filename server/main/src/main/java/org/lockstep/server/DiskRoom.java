@@ -45,6 +45,7 @@ final class DiskRoom implements AutoCloseable {
 
     private final DataDirectory data;
     private final List<Path> directories;
+    private final boolean isOneDisk;
     private final LongSupplier reserveBytes;
     private final BooleanSupplier isDefaultReserve;
     private final StateStore store;
@@ -76,6 +77,7 @@ final class DiskRoom implements AutoCloseable {
         this.ephemerals = ephemerals;
         this.data = data;
         this.directories = Stream.of(data.path(), data.logPath()).distinct().toList();
+        this.isOneDisk = isOnStateDisk(data.logPath());
         this.reserveBytes = reserveBytes;
         this.isDefaultReserve = isDefaultReserve;
         this.store = store;
@@ -128,10 +130,14 @@ final class DiskRoom implements AutoCloseable {
 
     /** What is claimed on the disk of {@code directory}: nothing if that is not the state's. */
     private long claimedBytesIn(Path directory) {
+        return isOnStateDisk(directory) ? space.claimedBytes() : 0;
+    }
+
+    private boolean isOnStateDisk(Path directory) {
         try {
-            return Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(data.path(), "unix:dev")) ? space.claimedBytes() : 0;
+            return Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(data.path(), "unix:dev"));
         } catch (IOException | UnsupportedOperationException e) {
-            return space.claimedBytes();
+            return true;
         }
     }
 
@@ -206,7 +212,7 @@ final class DiskRoom implements AutoCloseable {
             releasedBytes += file.missingBytes(reserveBytes.getAsLong());
         }
         freeSpace = new FreeSpace(level, space.leastBytes(), space.unclaimedBytes(), reserve, space.stateOnlyBytes(),
-                space.logOnlyBytes(), releasableBytes, releasedBytes);
+                space.logOnlyBytes(), data.logFile().toFile().length(), isOneDisk, releasableBytes, releasedBytes);
         usedPercent = volumes.usedPercent(space);
         logChange(before, space);
     }

@@ -236,7 +236,7 @@ final class SimLog implements MemberLog {
     private void catchUp(LogRange range, Runnable write) {
         Volume volume = process.machine().volume();
         if (!range.slots().isEmpty()) {
-            volume.beforeCatchUp();
+            volume.beforeCatchUp(range.bytes());
         }
         write.run();
         volume.written();

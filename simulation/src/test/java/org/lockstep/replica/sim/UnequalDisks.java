@@ -43,6 +43,8 @@ final class UnequalDisks {
         NEEDED_FOR_THE_VIEW(UnequalDisks::needForView),
         /** The full server is needed, and what it has missed fits only with its reserve file. */
         NEEDED_AND_ABLE(UnequalDisks::needWithReserveFile),
+        /** The same for a restart, whose base would have to fit twice, and does not. */
+        NEEDED_AND_UNABLE(UnequalDisks::needInVain),
         /** The full server is needed, and has missed many ephemerals, which take little space. */
         NEEDED_AFTER_EPHEMERALS(UnequalDisks::needAfterEphemerals),
         /** The small server was down, and a restart needs it. The overwrites that it has missed fit, but not twice. */
@@ -55,12 +57,16 @@ final class UnequalDisks {
         NEEDED_AFTER_A_DELETED_LEAK(UnequalDisks::needAfterDeletedLeak),
         /** The same after a leak, which fits in its log but not in its state as well. It is restarted. */
         NEEDED_AFTER_A_LEAK(UnequalDisks::needAfterLeak),
+        /** The same, but even the state alone fits only with its reserve file. */
+        NEEDED_AFTER_A_LARGER_LEAK(UnequalDisks::needAfterLargerLeak),
         /** The same, and the many ephemerals that it knows have expired, which frees next to nothing. */
         NEEDED_AFTER_A_LEAK_AND_AN_EXPIRY(UnequalDisks::needAfterLeakAndExpiry),
         /** The same after a leak, but the small disk holds only its log. */
         NEEDED_WITH_A_SMALL_LOG_DISK(UnequalDisks::needWithSmallLogDisk),
         /** The same, but the small disk holds only its state. */
         NEEDED_WITH_A_SMALL_STATE_DISK(UnequalDisks::needWithSmallStateDisk),
+        /** The same, but its state and its log have a small disk each. */
+        NEEDED_WITH_TWO_SMALL_DISKS(UnequalDisks::needWithTwoSmallDisks),
         /** The same after a leak that fits only with its reserve file, which must not grow back too early. */
         NEEDED_AFTER_A_LEAK_THAT_JUST_FITS(UnequalDisks::needAfterLeakThatJustFits),
         /** The leak is deleted bit by bit, and resumes just when the full server has deleted its own state. */
@@ -199,6 +205,15 @@ final class UnequalDisks {
         requireWrites();
     }
 
+    private void needInVain() {
+        outgrow(3 * MEBIBYTE);
+        others.get(0).kill(false);
+        restart(others.subList(1, 2));
+        pass(10 * SECOND);
+        require(hasStopped(), "the full server does not say so%n%s", simulation);
+        require(!small.volume().hasReleasedReserveFile(), "it spends its reserve file in vain");
+    }
+
     private void needAfterEphemerals() {
         outgrow(0);
         registerEphemerals();
@@ -244,12 +259,19 @@ final class UnequalDisks {
         missAndRestart(leak::create);
         pass(6 * SECOND);
         require(small.volume().reserveFileBytes() == RESERVE_BYTES, "it spends its reserve file in vain");
-        require(small.volume().logFileBytes() < BACKLOG_BYTES / 2, "its log has grown in vain");
+        long logBytes = small.volume().logFileBytes();
+        require(logBytes < BACKLOG_BYTES / 2, "its log has grown in vain");
         for (int i = 0; i < 3; i++) {
             pass(6 * SECOND);
             require(hasStopped(), "the full server does not say so%n%s", simulation);
             restart(List.of(small));
         }
+        require(small.volume().logFileBytes() == logBytes, "its log grows in vain with each restart");
+    }
+
+    private void needAfterLargerLeak() {
+        small.volume().leaveFree(BACKLOG_BYTES);
+        needAfterLeak();
     }
 
     private void needAfterLeakAndExpiry() {
@@ -274,7 +296,16 @@ final class UnequalDisks {
         small.volume().leaveFree(BACKLOG_BYTES + RESERVE_BYTES);
         missAndRestart(leak::create);
         require(!world.runTo(this::hasStopped, 3 * SECOND), "it refuses a base that fits%n%s", simulation);
+        require(small.volume().caughtUpBytes() < BACKLOG_BYTES + MEBIBYTE, "it refuses a base that fits, and retries");
         requireWrites();
+    }
+
+    private void needWithTwoSmallDisks() {
+        small.volume().moveLogAway(BACKLOG_BYTES + RESERVE_BYTES + MEBIBYTE);
+        small.volume().leaveFree(BACKLOG_BYTES + RESERVE_BYTES + MEBIBYTE);
+        missAndRestart(leak::create);
+        require(world.runTo(small::isHealthy, 10 * SECOND), "the needed server stays out%n%s", simulation);
+        small.volume().moveLogAway(LARGE_BYTES);
     }
 
     private void needAfterLeakThatJustFits() {

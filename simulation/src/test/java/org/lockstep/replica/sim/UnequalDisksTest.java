@@ -47,13 +47,15 @@ class UnequalDisksTest {
         A_BASE_MUST_ALWAYS_FIT_TWICE(
                 Scenario.NEEDED_AFTER_OVERWRITES,
                 "no write completes",
-                edit(HEADROOM, "isLastResort ? leastApplyBytes", "false ? 0")),
+                edit(HEADROOM, "isLastResort ? growthBesideLog() : bytes", "bytes")),
         A_SECOND_ATTEMPT_REUSES_NOTHING(
                 Scenario.NEEDED_AFTER_MANY_OVERWRITES_AND_A_RESTART,
                 "no write completes",
-                edit(HEADROOM, "expectedBytes - storedBytes - logReusableBytes", "expectedBytes - logGrowthBytes")),
+                edit(HEADROOM, "bytes - storedBytes - logReusableBytes", "bytes - logGrowthBytes")),
         NEW_ZNODES_NEED_NO_SPACE_IN_THE_LOG(
                 Scenario.NEEDED_AFTER_A_LEAK, "in vain", edit(HEADROOM, "leastBacklog.getAsLong()", "0")),
+        TWO_DISKS_COUNT_AS_ONE(
+                Scenario.NEEDED_WITH_TWO_SMALL_DISKS, "stays out", edit(HEADROOM, "space.isOneDisk()", "true")),
         THE_LOG_COUNTS_AGAINST_THE_STATES_DISK(
                 Scenario.NEEDED_WITH_A_SMALL_STATE_DISK,
                 "refuses a base that fits",
@@ -61,7 +63,13 @@ class UnequalDisksTest {
         DELETED_ZNODES_TAKE_NO_SPACE(
                 Scenario.NEEDED_AFTER_A_DELETED_LEAK, EXITS, edit(HEADROOM, "size.growthBytes()", "0")),
         A_BASE_NEEDS_NO_SPACE_IN_THE_STATE(
-                Scenario.NEEDED_AFTER_A_LEAK, EXITS, edit(HEADROOM, "max(stateGrowth.getAsLong(),", "min(0,")),
+                Scenario.NEEDED_AFTER_A_LEAK,
+                EXITS,
+                Stream.of(
+                                edit(HEADROOM, "max(stateGrowth.getAsLong(),", "min(0,"),
+                                edit(HEADROOM, " + stateGrowth.getAsLong()", ""))
+                        .flatMap(List::stream)
+                        .toList()),
         ANY_FEED_IS_STORED(Scenario.NEEDED_FOR_THE_VIEW, EXITS, edit(HEADROOM, "if (bytes == 0)", "if (true)")),
         THE_RESERVE_FILE_TAKES_THE_COPYS_SPACE(
                 Scenario.LEAK_IS_DELETED_AFTER_A_RESTART, DELETES, edit(POLICY, "mayGrow ? Reserve", "true ? Reserve")),

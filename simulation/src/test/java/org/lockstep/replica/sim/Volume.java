@@ -42,12 +42,14 @@ final class Volume {
     private boolean hasHadSize;
     private boolean holdsState = true;
     private boolean holdsLog = true;
+    private long logDiskBytes = UNLIMITED / 2;
     private long logBytes;
     private long importBytes;
     private long lastOfferBytes;
     /** The size of the copy for which the state was deleted; 0 once a copy has begun. */
     private long replacementBytes;
 
+    private long caughtUpBytes;
     private long caughtUpAt = NEVER;
     private long measuredAt = NEVER;
     private DiskSpace space = DiskSpace.UNLIMITED;
@@ -74,6 +76,12 @@ final class Volume {
     /** From now on this is the disk of {@code dataDir}, and the log has an unlimited one. */
     void moveLogAway() {
         holdsLog = false;
+    }
+
+    /** The same, but the log's disk has only this much free space. */
+    void moveLogAway(long freeBytes) {
+        holdsLog = false;
+        logDiskBytes = logFileBytes() + freeBytes;
     }
 
     /** Another program takes or frees space. */
@@ -109,6 +117,10 @@ final class Volume {
         return isLimited() ? sizeBytes - usedBytes() : UNLIMITED;
     }
 
+    private long logFreeBytes() {
+        return holdsLog ? freeBytes() : logDiskBytes - logFileBytes();
+    }
+
     // ---- what the server sees
 
     FreeSpace freeSpace() {
@@ -128,19 +140,17 @@ final class Volume {
         } else if (simulation.world().now() - measuredAt >= MEASUREMENT_NANOS) {
             measuredAt = simulation.world().now();
             growReserveFile();
-            long freeBytes = freeBytes();
-            space = space.next(
-                    holdsState ? freeBytes : UNLIMITED / 2,
-                    holdsLog ? freeBytes : UNLIMITED / 2,
-                    reserveBytes,
-                    DiskSpace.Usage.NONE);
+            long stateFreeBytes = holdsState ? freeBytes() : UNLIMITED / 2;
+            space = space.next(stateFreeBytes, logFreeBytes(), reserveBytes, DiskSpace.Usage.NONE);
             measurement = new FreeSpace(
                     space.isLow() ? DiskLevel.LOW : DiskLevel.NORMAL,
-                    freeBytes,
+                    space.leastBytes(),
                     space.unclaimedBytes(),
                     reserveBytes,
                     space.stateOnlyBytes(),
                     space.logOnlyBytes(),
+                    logFileBytes(),
+                    holdsState && holdsLog,
                     releasableBytes(),
                     fullReserveFileBytes - reserveFileBytes);
         }
@@ -198,21 +208,26 @@ final class Volume {
 
     /** To be called after each write. */
     void written() {
-        long freeBytes = freeBytes();
         require(
-                freeBytes >= VOTE_BYTES,
+                Math.min(freeBytes(), logFreeBytes()) >= VOTE_BYTES,
                 "server %d fills its disk, so it cannot vote, and exits%n%s",
                 machine.serverId(),
                 simulation);
     }
 
     /** To be called before slots are written from outside the view. */
-    void beforeCatchUp() {
+    void beforeCatchUp(long bytes) {
+        caughtUpBytes += bytes;
         boolean begins = simulation.world().now() - caughtUpAt > World.SECOND;
         caughtUpAt = simulation.world().now();
         if (begins && isLimited() && freeBytes() - (fullReserveFileBytes - reserveFileBytes) < reserveBytes / 2) {
             require(!isOutgrown(), "server %d begins to store what cannot fit%n%s", machine.serverId(), simulation);
         }
+    }
+
+    /** All that was written from outside the view, in all attempts. */
+    long caughtUpBytes() {
+        return caughtUpBytes;
     }
 
     /** Whether the state of every running server that is ahead of this one is too large for this disk. */

@@ -10,6 +10,8 @@ import org.lockstep.state.sessions.DiskLevel;
  * @param reserveBytes {@code diskReserveBytes}
  * @param stateOnlyBytes further space that only znodes can use: on their own disk, or inside {@code state.mdb}
  * @param logOnlyBytes further space that only the log can use, on its own disk
+ * @param logFileBytes the size of {@code log.mdb}
+ * @param isOneDisk whether the state and the log are on the same file system
  * @param releasableBytes what the reserve file would give up for a catch-up
  * @param releasedBytes what that file lacks of its full size, for instance because a start has shrunk it
  */
@@ -21,10 +23,12 @@ public record FreeSpace(
         long reserveBytes,
         long stateOnlyBytes,
         long logOnlyBytes,
+        long logFileBytes,
+        boolean isOneDisk,
         long releasableBytes,
         long releasedBytes) {
     public static final FreeSpace UNLIMITED =
-            new FreeSpace(DiskLevel.NORMAL, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 0, 0, 0);
+            new FreeSpace(DiskLevel.NORMAL, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 0, 0, true, 0, 0);
 
     private static final long VOTE_BYTES_MAX = 4 << 20;
 

@@ -29,8 +29,9 @@ public final class Headroom implements CatchUpSpace {
     private LongSupplier leastBacklog = () -> 0;
     private long growthBytes;
     private long refusedBytes;
-    private long refusedAsLastResortBytes;
     private long refusedInViewId;
+    private boolean wasRefusedAsLastResort;
+    private boolean wasBaseRefused;
 
     private FreeSpace lastMeasurement = FreeSpace.UNLIMITED;
     /** Feeds that were admitted since the last measurement, and just before it. It may show none of them yet. */
@@ -60,7 +61,7 @@ public final class Headroom implements CatchUpSpace {
         stateGrowth = bytes;
     }
 
-    /** @param bytes the least size of the log that this server lacks */
+    /** @param bytes the least size of the log from this server's state to the newest one */
     void setLeastBacklog(LongSupplier bytes) {
         leastBacklog = bytes;
     }
@@ -82,8 +83,21 @@ public final class Headroom implements CatchUpSpace {
 
     /** The least that catching up is known to need. A refusal lapses with its view, whose base may never be needed. */
     long neededBytes() {
-        long refused = isLastResort ? refusedAsLastResortBytes : refusedBytes;
-        return Math.max(growthBytes, refusedInViewId == decidedViewId() ? refused : 0);
+        boolean isStillRefused = refusedInViewId == decidedViewId() && (wasRefusedAsLastResort || !isLastResort);
+        long bytes = Math.max(growthBytes, isStillRefused ? refusedBytes : 0);
+        return isBaseRefused() ? Math.max(bytes, leastBaseBytes()) : bytes;
+    }
+
+    /** Only then is it known that catching up takes a base. Feeds or a state copy may need less space. */
+    private boolean isBaseRefused() {
+        return wasBaseRefused && refusedInViewId == decidedViewId();
+    }
+
+    /** The least that the rest of a base needs. All of the log's file may be free, or may hold some of it already. */
+    private long leastBaseBytes() {
+        FreeSpace space = space();
+        long logBytes = Math.max(0, leastBacklog.getAsLong() - space.logFileBytes());
+        return space.isOneDisk() ? logBytes + stateGrowth.getAsLong() : Math.max(0, logBytes - space.logOnlyBytes());
     }
 
     boolean fits(long bytes) {
@@ -100,8 +114,7 @@ public final class Headroom implements CatchUpSpace {
             admittedEarlierBytes = admittedBytes;
             admittedBytes = 0;
         }
-        long refused = fits(COPIES * bytes) ? 0 : COPIES * bytes;
-        setRefused(refused, refused);
+        setRefused(fits(COPIES * bytes) ? 0 : COPIES * bytes, false);
         boolean admits =
                 fits(growthBytes) && fits(COPIES * (bytes + admittedBytes + admittedEarlierBytes) + unwrittenBytes);
         admittedBytes += admits ? bytes : 0;
@@ -110,7 +123,9 @@ public final class Headroom implements CatchUpSpace {
 
     @Override
     public boolean mayFetchBase() {
-        return neededBytes() == 0 || fits(neededBytes());
+        // Asking takes no more space than a vote, and shows whether releasing the reserve file would be in vain.
+        long creditBytes = !isBaseRefused() && fits(0) ? space().releasableBytes() : 0;
+        return neededBytes() == 0 || fits(neededBytes() - creditBytes);
     }
 
     @Override
@@ -126,23 +141,19 @@ public final class Headroom implements CatchUpSpace {
         private long storedBytes;
         private long logGrowthBytes;
         private long logReusableBytes;
-        private boolean isLogGrowing;
         private long neededBytes;
 
         @Override
         public boolean admits(List<LogRange> parts) {
             parts.forEach(size::add);
             long bytes = size.bytes();
-            long leastApplyBytes = Math.max(stateGrowth.getAsLong(), growthBesideLog());
-            long applyBytes = isLastResort ? leastApplyBytes : Math.max(leastApplyBytes, bytes);
-            // Until the log grows, it may already hold the rest from an earlier attempt, and trying costs no space.
-            long expectedBytes = isLogGrowing ? Math.max(bytes, leastBacklog.getAsLong()) : bytes;
-            long logBytes = logGrowthBytes + Math.max(0, expectedBytes - storedBytes - logReusableBytes);
+            long applyBytes = Math.max(stateGrowth.getAsLong(), isLastResort ? growthBesideLog() : bytes);
+            long logBytes = logGrowthBytes + Math.max(0, bytes - storedBytes - logReusableBytes);
             neededBytes = besideState(logBytes) + applyBytes;
-            boolean admits = bytes == 0 || neededBytes <= availableAtStart && fits(applyBytes);
+            boolean restFits = fits(applyBytes) && fits(leastBaseBytes());
+            boolean admits = bytes == 0 || neededBytes <= availableAtStart && restFits;
             // The next attempt reuses what this one has taken.
-            long furtherLogBytes = besideState(logBytes) - besideState(logGrowthBytes);
-            setRefused(admits ? 0 : furtherLogBytes + applyBytes, admits ? 0 : furtherLogBytes + leastApplyBytes);
+            setRefused(admits ? 0 : neededBytes - besideState(logGrowthBytes), !admits);
             return admits;
         }
 
@@ -166,14 +177,14 @@ public final class Headroom implements CatchUpSpace {
             storedBytes += bytes;
             logGrowthBytes += grownBytes;
             logReusableBytes = reusableBytes;
-            isLogGrowing = grownBytes > bytes / 2;
         }
     }
 
-    private void setRefused(long bytes, long asLastResortBytes) {
+    private void setRefused(long bytes, boolean isBase) {
         refusedBytes = bytes;
-        refusedAsLastResortBytes = asLastResortBytes;
+        wasBaseRefused = isBase;
         refusedInViewId = decidedViewId();
+        wasRefusedAsLastResort = isLastResort;
     }
 
     private long decidedViewId() {

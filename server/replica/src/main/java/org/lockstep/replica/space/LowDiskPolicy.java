@@ -203,7 +203,8 @@ public final class LowDiskPolicy {
         isRestarting = isRecovering && hearsMajority() && reachableMembers().isEmpty();
         restartSince = isRestarting && !wasRestarting ? nanoTime.getAsLong() : restartSince;
         boolean writesWait = isRecovering && isCertainlyNeeded();
-        boolean fileSuffices = headroom.fits(headroom.neededBytes() - space.releasableBytes());
+        long neededBeyondFileBytes = headroom.neededBytes() - space.releasableBytes();
+        boolean fileSuffices = headroom.fits(neededBeyondFileBytes);
         // The core serves before the base of its view is applied, and the state still needs the space for that.
         boolean mayGrow = status().serves() && !current.isInTransition();
         ReserveFileUse use = mayGrow ? ReserveFileUse.GROW : ReserveFileUse.KEEP;
@@ -216,8 +217,10 @@ public final class LowDiskPolicy {
         }
         boolean blocksWrites = writesWait && !fileSuffices && instruction.stopsFollowing();
         if (blocksWrites && !blockedWrites) {
-            LOG.error("Writes need this server, but its disk has no space for what it has missed. If this lasts, start"
-                    + " the missing voters, or free up space here");
+            LOG.error(
+                    "Writes need this server, but its disk has no space for what it has missed: it lacks about {} MB"
+                            + " or more. If this lasts, start the missing voters, or free up space here",
+                    (neededBeyondFileBytes - headroom.availableBytes()) / MEBIBYTE + 1);
         }
         blockedWrites = blocksWrites;
     }
