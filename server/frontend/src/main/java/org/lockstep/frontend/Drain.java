@@ -79,6 +79,7 @@ final class Drain {
             throw new IllegalStateException("the front end is already draining");
         }
         done = whenDone;
+        sessions.stopExpiring();
         loop.schedule(this::timeOut, timeoutMillis, TimeUnit.MILLISECONDS);
     }
 

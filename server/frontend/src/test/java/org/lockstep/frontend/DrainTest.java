@@ -93,6 +93,18 @@ class DrainTest {
     }
 
     @Test
+    void expiresNoSessionWhileItKeepsClientsOut() throws Exception {
+        rig.stall(false);
+        assertEquals(ErrorCode.OK, client.answer().err());
+        drain(NEVER_MILLIS);
+        awaitDrained();
+
+        rig.advance(3 * RawClient.TIMEOUT_MILLIS);
+
+        assertTrue(server.hasSession(client.sessionId));
+    }
+
+    @Test
     void givesUpOnRequestsThatAreNotAppliedInTime() throws Exception {
         drain(1);
 

@@ -93,6 +93,7 @@ public final class Sessions implements SessionListener {
     private long joinedViewId;
     /** When this server was cut off or stalled; {@code Long.MAX_VALUE} while the timers run. */
     private long suspendedMillis = Long.MAX_VALUE;
+    private boolean isStopping;
     private boolean confirming;
     /** Whether this process or the order stood still since the last marker went, or right before. */
     private boolean stoodStill;
@@ -311,9 +312,14 @@ public final class Sessions implements SessionListener {
         }
     }
 
+    /** This server reads from no client any more, so it cannot tell who is silent. Whoever takes the sessions over expires them. */
+    public void stopExpiring() {
+        isStopping = true;
+    }
+
     /** Stops or resumes the timers as needed, and returns whether they are stopped. */
     private boolean checkOutage() {
-        if (!order.role().servesClients()) {
+        if (isStopping || !order.role().servesClients()) {
             return true;
         }
         boolean stalled = outages.isStalled();
