@@ -11,6 +11,7 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.context.Peers;
+import org.lockstep.ensemble.core.time.DoublingDelay;
 
 /**
  * A process outside every view that follows the order: it has a live member, its feeder, send it what is decided or stable, and
@@ -23,7 +24,11 @@ import org.lockstep.ensemble.core.context.Peers;
 final class Follower {
     private enum Phase { IDLE, FOLLOWING, FETCHING }
 
+    private static final int PATIENCE_TIMEOUTS_MAX = 16;
+
     private final Context context;
+    /** How long a feeder may take to answer. Its reads wait behind its fsyncs, so every feeder may need more than a failure timeout. */
+    private DoublingDelay patience;
     private Position applied;
     private Phase phase = Phase.IDLE;
     private int feederId = Peers.NOBODY;
@@ -45,6 +50,8 @@ final class Follower {
         this.stream = stream;
         this.context = context;
         this.applied = applied;
+        long timeoutNanos = context.options.failureTimeoutNanos();
+        patience = new DoublingDelay(timeoutNanos, PATIENCE_TIMEOUTS_MAX * timeoutNanos);
     }
 
     Position applied() {
@@ -69,7 +76,12 @@ final class Follower {
     /** This feed could not be used. The next one shows the gap, and starts another stream. */
     void skip(Message.Feed feed) {
         skipped |= !feed.slots().isEmpty() || !feed.views().isEmpty();
+        noteAnswer();
+    }
+
+    private void noteAnswer() {
         fedAt = context.running.now();
+        patience = patience.after(0);
     }
 
     /** Whether this stream was applied whole. If not, a fence would make this process forward the skipped writes again. */
@@ -119,6 +131,9 @@ final class Follower {
             stopFetching();
         }
         if (phase == Phase.IDLE || !feederServes(decidedViewId) || isFeederLeftOut(decided)) {
+            if (isFeederSilent()) {
+                patience = patience.doubled();
+            }
             choose(decidedViewId);
         } else if (hasTakenNothing()) {
             follow(feederId); // it has skipped the feeds, and only this feeder keeps its log for it
@@ -136,12 +151,15 @@ final class Follower {
         if (viewId >= decidedViewId) {
             abreastAt = context.running.now();
         }
-        boolean silent = hasTakenNothing() && !isFed();
-        return viewId > 0 && !silent && context.running.now() - abreastAt <= context.options.failureTimeoutNanos();
+        return viewId > 0 && !isFeederSilent() && context.running.now() - abreastAt <= context.options.failureTimeoutNanos();
+    }
+
+    private boolean isFeederSilent() {
+        return hasTakenNothing() && !isFed();
     }
 
     private boolean hasTakenNothing() {
-        return phase == Phase.FOLLOWING && context.running.now() - heardAt > context.options.failureTimeoutNanos();
+        return phase == Phase.FOLLOWING && context.running.now() - heardAt > patience.nanos();
     }
 
     private void choose(long decidedViewId) {
@@ -193,7 +211,7 @@ final class Follower {
     /** More of the order; {@code deliver} takes its slots. */
     void onFeed(Message.Feed feed, Consumer<Slot> deliver) {
         heardAt = context.running.now();
-        fedAt = context.running.now();
+        noteAnswer();
         LogRange range = new LogRange(feed.after(), feed.views(), feed.slots());
         if (phase != Phase.FOLLOWING || !feed.after().equals(applied) || !range.isUnbroken()) {
             // Something was passed over here while it could not be used: ask for it again.

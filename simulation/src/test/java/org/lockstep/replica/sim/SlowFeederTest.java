@@ -1,0 +1,35 @@
+package org.lockstep.replica.sim;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.lockstep.ensemble.sim.SourceEdit;
+import org.lockstep.replica.sim.SlowFeeders.Scenario;
+
+/** See {@link SlowFeeders}. */
+@Tag("slow")
+class SlowFeederTest {
+    private static final long SEEDS = 3;
+    private static final Path FOLLOWER =
+            Path.of("../ensemble/src/main/java/org/lockstep/ensemble/core/following/Follower.java");
+
+    @ParameterizedTest
+    @EnumSource
+    void theStandbyCatchesUp(Scenario scenario) {
+        LongStream.rangeClosed(1, SEEDS)
+                .forEach(seed -> assertDoesNotThrow(() -> SlowFeeders.run(scenario, seed), "seed " + seed));
+    }
+
+    @Tag("planted")
+    @Test
+    void theSimulatorFindsAFollowerThatNeverWaitsLonger() throws Exception {
+        SourceEdit bug = new SourceEdit(FOLLOWER, "patience = patience.doubled();", "");
+        new ScriptedFault(SlowFeeders.class, Scenario.A_HUNG_DISK, "no write completes", List.of(bug)).assertDetected();
+    }
+}
