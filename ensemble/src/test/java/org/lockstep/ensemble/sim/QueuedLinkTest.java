@@ -26,12 +26,49 @@ class QueuedLinkTest {
         new PlantedCore(List.of(bug)).assertFinds("has returned", QueuedLinkTest::run);
     }
 
-    private static void run() {
+    @Test
+    void theMembersKeepOutAStandbyWhoseReportsAreStillInTheQueue() {
+        runWithLateReports();
+    }
+
+    @Tag("slow")
+    @Tag("planted")
+    @Test
+    void itsAdmissionStopsWritesIfTheMembersTakeItsWord() {
+        SourceEdit bug = PlantedBug.edit("context/Peers", "context.lagReports.keepsOut(peer.serverId)", "false");
+        new PlantedCore(List.of(bug)).assertFinds("no write was acknowledged", QueuedLinkTest::runWithLateReports);
+    }
+
+    /** The standby never stops hearing the members while the queue grows, and its penalty ends meanwhile. */
+    private static void runWithLateReports() {
+        Outage control = withRecoveredStandby();
+        long recoveredAt = control.simulation.now();
+        control.runUntil(control.simulation::hasOneView);
+        long returnNanos = control.simulation.now() - recoveredAt;
+
+        Outage outage = withRecoveredStandby();
+        outage.runFor(returnNanos - 1500 * MILLI); // the members need a second to notice
+        for (long queueNanos = 0; queueNanos < 2 * SECOND; queueNanos += 100 * MILLI) {
+            outage.simulation.network().slowDown(1, 3, queueNanos);
+            outage.simulation.network().slowDown(2, 3, queueNanos);
+            outage.runFor(10 * MILLI);
+        }
+        outage.requireWrites(300 * MILLI, 3 * SECOND);
+        outage.moveAway(3, 0);
+        outage.runUntil(outage.simulation::hasOneView);
+    }
+
+    private static Outage withRecoveredStandby() {
         Outage outage = new Outage(
                 Outage.config(1, 3, FsyncPolicy.DURABLE, PlantedBug.NONE),
                 settings -> settings.setFailureTimeout(SECOND));
         outage.standBy(3);
         outage.moveAway(3, 0);
+        return outage;
+    }
+
+    private static void run() {
+        Outage outage = withRecoveredStandby();
         for (long nanos = 0; nanos < 10 * SECOND; nanos += 10 * MILLI) {
             outage.simulation.network().slowDown(2, 3, BURST_NANOS - nanos % BURST_NANOS);
             outage.runFor(10 * MILLI);

@@ -95,6 +95,11 @@ public final class LagReports {
         return false;
     }
 
+    /** Rule P3: whether this member reports that standby. Behind a queue, the standby itself learns of it too late. */
+    boolean keepsOut(int serverId) {
+        return own.reasons().containsKey(serverId) && of(serverId, serverId) != null;
+    }
+
     /** Whether that server says that it is shutting down. */
     public boolean isStopping(int serverId) {
         return of(serverId, serverId) == StandbyReason.STOPPING;

@@ -372,11 +372,15 @@ public final class Peers {
         List<MemberId> found = new ArrayList<>();
         for (Peer peer : peers) {
             if (asksToJoin(peer, viewId) && (needed || !context.penalties.delaysAdmission(peer.serverId)
-                    && (!peer.joinsIfNeeded || electorate.needsAsMember(peer.serverId)))) {
+                    && (!joinsOnlyIfNeeded(peer) || electorate.needsAsMember(peer.serverId)))) {
                 found.add(peer.member);
             }
         }
         return found;
+    }
+
+    private boolean joinsOnlyIfNeeded(Peer peer) {
+        return peer.joinsIfNeeded || context.lagReports.keepsOut(peer.serverId);
     }
 
     /** The servers outside the view that could replace a member now: they have nearly all of the log, and a working disk. */
