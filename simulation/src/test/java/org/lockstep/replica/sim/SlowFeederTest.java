@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.replica.sim.SlowFeeders.Scenario;
 
@@ -24,6 +25,14 @@ class SlowFeederTest {
     void theStandbyCatchesUp(Scenario scenario) {
         LongStream.rangeClosed(1, SEEDS)
                 .forEach(seed -> assertDoesNotThrow(() -> SlowFeeders.run(scenario, seed), "seed " + seed));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theStandbyTurnsToTheMemberWhoseDiskRecovers(int recoveredId) {
+        LongStream.rangeClosed(1, SEEDS)
+                .forEach(seed ->
+                        assertDoesNotThrow(() -> SlowFeeders.runWithOneRecovery(recoveredId, seed), "seed " + seed));
     }
 
     @Tag("planted")

@@ -39,4 +39,23 @@ final class SlowFeeders {
             return null;
         });
     }
+
+    /** Both members' disks hang until the standby is at its most patient. Then only one recovers. */
+    static void runWithOneRecovery(int recoveredId, long number) {
+        Simulation simulation = new Simulation(SimConfig.withDefaultTimeouts(number, 3, 0, FsyncPolicy.DURABLE), null);
+        simulation.runScript(() -> {
+            WriteProbe probe = new WriteProbe(simulation);
+            probe.requireWrites(SECOND, 7 * SECOND);
+            simulation.machine(3).standStill(25 * SECOND);
+            probe.requireWrites(SECOND, 23 * SECOND);
+            IntStream.of(1, 2).forEach(id -> simulation.machine(id).disk().stick(true));
+            simulation.world().runUntil(simulation.world().now() + 20 * SECOND);
+            probe.stop();
+
+            simulation.machine(recoveredId).disk().stick(false);
+
+            new WriteProbe(simulation).requireWrites(Timeouts.DEFAULTS.slowNanos() + 2 * SECOND, 10 * SECOND);
+            return null;
+        });
+    }
 }

@@ -24,8 +24,6 @@ import org.lockstep.ensemble.core.time.DoublingDelay;
 final class Follower {
     private enum Phase { IDLE, FOLLOWING, FETCHING }
 
-    private static final int PATIENCE_TIMEOUTS_MAX = 16;
-
     private final Context context;
     /** How long a feeder may take to answer. Its reads wait behind its fsyncs, so every feeder may need more than a failure timeout. */
     private DoublingDelay patience;
@@ -51,7 +49,7 @@ final class Follower {
         this.context = context;
         this.applied = applied;
         long timeoutNanos = context.options.failureTimeoutNanos();
-        patience = new DoublingDelay(timeoutNanos, PATIENCE_TIMEOUTS_MAX * timeoutNanos);
+        patience = new DoublingDelay(timeoutNanos, Math.max(timeoutNanos, context.options.slowTimeoutNanos()));
     }
 
     Position applied() {
