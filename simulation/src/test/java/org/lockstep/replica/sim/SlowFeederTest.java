@@ -19,6 +19,8 @@ class SlowFeederTest {
     private static final long SEEDS = 3;
     private static final Path FOLLOWER =
             Path.of("../ensemble/src/main/java/org/lockstep/ensemble/core/following/Follower.java");
+    private static final Path FEEDER =
+            Path.of("../ensemble/src/main/java/org/lockstep/ensemble/core/steady/Feeder.java");
 
     @ParameterizedTest
     @EnumSource
@@ -33,6 +35,14 @@ class SlowFeederTest {
         LongStream.rangeClosed(1, SEEDS)
                 .forEach(seed ->
                         assertDoesNotThrow(() -> SlowFeeders.runWithOneRecovery(recoveredId, seed), "seed " + seed));
+    }
+
+    @Tag("planted")
+    @Test
+    void theSimulatorFindsAFeederThatAnswersBeforeItHasRead() throws Exception {
+        SourceEdit bug = new SourceEdit(
+                FEEDER, "!follow.reading && !follow.broken && hasNewMark", "!follow.broken && hasNewMark");
+        new ScriptedFault(SlowFeeders.class, Scenario.A_HUNG_DISK, "no write completes", List.of(bug)).assertDetected();
     }
 
     @Tag("planted")

@@ -21,7 +21,8 @@ final class SlowFeeders {
     private SlowFeeders() {}
 
     static void run(Scenario scenario, long number) {
-        Simulation simulation = new Simulation(SimConfig.withDefaultTimeouts(number, 3, 0, FsyncPolicy.DURABLE), null);
+        FsyncPolicy policy = FsyncPolicy.values()[(int) (number % FsyncPolicy.values().length)];
+        Simulation simulation = new Simulation(SimConfig.withDefaultTimeouts(number, 3, 0, policy), null);
         simulation.runScript(() -> {
             WriteProbe probe = new WriteProbe(simulation);
             probe.requireWrites(SECOND, 7 * SECOND); // the lag timeout starts long

@@ -172,7 +172,8 @@ public final class Feeder {
                         readBytes(follow)));
             }
         }
-        if (!follow.broken && hasNewMark(follow)) {
+        // Any feed would tell the follower that this disk is quick, and it would not wait long enough for the read.
+        if (!follow.reading && !follow.broken && hasNewMark(follow)) {
             keepUp(follow);
         }
         if (!follow.broken && handover.isDue(follow.follower, follow.stream, follow.sentUpTo)) {
