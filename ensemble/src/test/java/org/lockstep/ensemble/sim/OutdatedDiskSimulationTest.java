@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.lockstep.ensemble.sim.SimConfig.FAILURE_TIMEOUT_NANOS;
 import static org.lockstep.ensemble.sim.SimConfig.MILLI;
 import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.Order;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -21,7 +23,11 @@ import org.lockstep.fsync.FsyncPolicy;
 @Tag("slow")
 class OutdatedDiskSimulationTest {
     private static final long SEEDS = Long.getLong("sim.outdatedSeeds", 15);
+    /** Only about one seed in 15 lets the standby overwrite its state before the coordinator chooses again. */
+    private static final long LATE_PROMISE_SEEDS = 100;
+
     private static final long BEYOND_RESTART_GRACE_NANOS = 4 * SECOND;
+    private static final String STANDBY_LOST_WRITES = "the standby has lost what it had applied";
 
     @Test
     void aRestartKeepsWhatTheStandbyHasApplied() {
@@ -34,6 +40,49 @@ class OutdatedDiskSimulationTest {
     @EnumSource(names = {"OUTDATED_DISK_BELIEVED", "OWN_PROGRESS_NOT_AWAITED"})
     void theSimulatorFinds(PlantedBug bug) {
         PlantedCore.with(bug).assertFinds(PlantedBugTest.DELIVERED_SLOTS_LOST, SEEDS, seed -> run(seed, bug));
+    }
+
+    @Test
+    void aRestartHeedsAStandbyThatPromisesLate() {
+        LongStream.rangeClosed(1, LATE_PROMISE_SEEDS)
+                .forEach(seed -> assertDoesNotThrow(() -> runWithLatePromise(seed, PlantedBug.NONE), "seed " + seed));
+    }
+
+    @Tag("planted")
+    @ParameterizedTest
+    @EnumSource(names = {"LATE_PROMISE_IGNORED", "STANDBY_JOINS_SHORTER_RESTART"})
+    void theSimulatorFindsWithALatePromise(PlantedBug bug) {
+        PlantedCore.with(bug)
+                .assertFinds(
+                        PlantedBugTest.DELIVERED_SLOTS_LOST + "|" + STANDBY_LOST_WRITES,
+                        LATE_PROMISE_SEEDS,
+                        seed -> runWithLatePromise(seed, bug));
+    }
+
+    /** The standby's promise arrives after the coordinator has chosen, but before it gives up on its joiners. */
+    static void runWithLatePromise(long seed, PlantedBug bug) {
+        SplittableRandom random = new SplittableRandom(seed);
+        FsyncPolicy policy = FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)];
+        int level = seed % 2 == 0 ? SharedSettings.LEVEL_HISTORIES - 1 : SharedSettings.LEVEL_HISTORIES;
+        Outage outage =
+                new Outage(Outage.config(seed, 3, policy, bug), settings -> settings.follow(LevelPlan.at(level)));
+        SimNode standby = outage.node(3);
+        outage.standBy(3);
+        SimDisk firstCopy = outdatedCopy(outage.node(1), random);
+        SimDisk secondCopy = outdatedCopy(outage.node(2), random);
+        outage.runUntil(() -> isAhead(standby, firstCopy) && isAhead(standby, secondCopy));
+        outage.runUntil(() -> outage.simulation.checker().acknowledged().isPrefixOf(standby.applied()));
+        standby.setFsyncNanos(3 * FAILURE_TIMEOUT_NANOS / 4);
+
+        outage.node(1).restoreDisk(firstCopy);
+        outage.node(2).restoreDisk(secondCopy);
+        outage.node(1).start();
+        outage.node(2).start();
+        History applied = standby.applied();
+        outage.runFor(3 * FAILURE_TIMEOUT_NANOS / 8); // so that only one operation is slow
+        standby.setFsyncNanos(MILLI);
+
+        requireKept(outage, standby, applied);
     }
 
     static void run(long seed, PlantedBug bug) {
@@ -67,13 +116,16 @@ class OutdatedDiskSimulationTest {
             outage.requireWrites(10 * SECOND, SECOND);
         } else {
             // No member has the writes, so the restart must continue from the standby, or at an older level wait.
-            History applied = standby.applied();
             second.restoreDisk(secondCopy);
             second.start();
-            outage.runFor(BEYOND_RESTART_GRACE_NANOS);
-            if (!applied.isPrefixOf(standby.applied())) {
-                throw new SimulationFailure("the standby has lost what it had applied");
-            }
+            requireKept(outage, standby, standby.applied());
+        }
+    }
+
+    private static void requireKept(Outage outage, SimNode standby, History applied) {
+        outage.runFor(BEYOND_RESTART_GRACE_NANOS);
+        if (!applied.isPrefixOf(standby.applied())) {
+            throw new SimulationFailure(STANDBY_LOST_WRITES);
         }
     }
 

@@ -217,6 +217,7 @@ final class Coordinator {
 
     void onPromise(MemberId from, Message.Promise promise) {
         ViewChoice.Vote vote = new ViewChoice.Vote(from, promise);
+        boolean isFirst = !proposer.hasPromised(from.serverId());
         if (!proposer.addPromise(vote)) {
             return;
         }
@@ -226,18 +227,22 @@ final class Coordinator {
         if (proposer.hasQuorum()) {
             deadlines.majorityPromised(previous != null && previous.memberOn(from.serverId()) == null);
         }
-        reconsider(vote);
+        reconsider(vote, isFirst);
         choose();
     }
 
-    /** A promise has come after the choice. While staging, nothing is proposed yet, so this ballot may still choose again. */
-    private void reconsider(ViewChoice.Vote vote) {
+    /**
+     * A promise has come after the choice. While staging, nothing is proposed yet, so this ballot may still choose again.
+     *
+     * @param isFirst false if this server has promised before, so that the choice has taken it into account
+     */
+    private void reconsider(ViewChoice.Vote vote, boolean isFirst) {
         // A cut that nobody has accepted gives way to a promise that would lose fewer writes.
         boolean losesWrites = isNewCut && choice.outdates(vote, value());
         if (phase() == Phase.STAGE) {
             // A joiner that has accepted a cut cannot copy a state for another value.
             boolean mayBeStuck = vote.promise().accepted() != null && proposer.isMissing(vote.from()) && awaitsNeededServer();
-            if (losesWrites || mayBeStuck || shouldJoinRestart(vote.from())) {
+            if (losesWrites || isFirst && choice.disproves(vote, value()) || mayBeStuck || shouldJoinRestart(vote.from())) {
                 chooseAgain();
             }
         } else if (phase() == Phase.ACCEPT && isNewCut) {

@@ -102,7 +102,14 @@ public final class Joining {
 
     /** Joining would overwrite them. If the view is decided without this server, it keeps them aside. */
     private boolean dropsOwnWrites(ViewRecord value) {
-        return value.lineage().drops(disk.knownStable(followed.get()), value.viewId() - 1, value.viewId());
+        Position stable = disk.knownStable(followed.get());
+        return value.lineage().drops(stable, value.viewId() - 1, value.viewId()) || isAheadOfLogs(value, stable);
+    }
+
+    /** Whether this server was a standby, and has writes that the members' logs lack. Below feature level 5, no lineage shows that. */
+    private boolean isAheadOfLogs(ViewRecord value, Position stable) {
+        return value.origin() == ViewRecord.Origin.RESTART && !disk.livedBefore(value) && stable.viewId() == value.baseViewId()
+                && !value.trim().covers(stable);
     }
 
     private void stage(Message.Transfer transfer) {

@@ -29,8 +29,7 @@ record RestartReports(ViewRecord last, List<Candidate> candidates) {
         /** Whether its state, or the copy of the log after it, has a slot of that view beyond {@code end}. */
         boolean storesBeyond(long viewId, Trim end) {
             Position stable = extent().stable();
-            return stable.viewId() == viewId
-                    && (stable.rank() >= end.ranks() || !end.covers(stable.index(), stable.rank()));
+            return stable.viewId() == viewId && !end.covers(stable);
         }
 
         /** How far its copy of the log reaches. A standby acknowledges what it applies, so a cut must keep that. */

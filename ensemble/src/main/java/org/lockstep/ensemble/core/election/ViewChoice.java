@@ -135,6 +135,12 @@ public final class ViewChoice {
         return alone.coverAll() || !cut.trim().reaches(Trim.upTo(furthest, cut.trim().ranks()));
     }
 
+    /** Whether {@code value} is a restart that claims to keep every write, and this promise shows stable ones that it lacks. */
+    boolean disproves(Vote vote, ViewRecord value) {
+        return value.origin() == ViewRecord.Origin.RESTART
+                && new RestartReports(previous, List.of(vote.asCandidate())).aheadOf(value.trim()).findAny().isPresent();
+    }
+
     /** Whether the members that are expected to answer are a majority of the voters. A silent one is not always suspected. */
     boolean membersSuffice() {
         return active != null && isQuorum((int) IntStream.range(0, previous.members().size())

@@ -163,6 +163,10 @@ public enum PlantedBug {
     OWN_PROGRESS_NOT_AWAITED(
             edit("election/RestartChoice", "return awaitsOwnProgress()", "return false"),
             edit("election/Joining", " || dropsOwnWrites(transfer.value())", "")),
+    /** A restart that is being staged goes ahead, although a late promise proves the members' disks outdated. */
+    LATE_PROMISE_IGNORED(edit("election/Coordinator", "choice.disproves(vote, value())", "false")),
+    /** Without histories, a standby joins a restart that lacks what it has applied. */
+    STANDBY_JOINS_SHORTER_RESTART(edit("election/Joining", " || isAheadOfLogs(value, stable)", "")),
     /** The mark of an orderly stop is believed although the log ends before it. */
     MARK_OF_SHORTER_LOG_BELIEVED(
             edit("Recovered", "last.reaches(mark)", "true"),
