@@ -242,7 +242,7 @@ final class Coordinator {
         if (phase() == Phase.STAGE) {
             // A joiner that has accepted a cut cannot copy a state for another value.
             boolean mayBeStuck = vote.promise().accepted() != null && proposer.isMissing(vote.from()) && awaitsNeededServer();
-            if (losesWrites || isFirst && choice.disproves(vote, value()) || mayBeStuck || shouldJoinRestart(vote.from())) {
+            if (losesWrites || mayBeStuck || isFirst && choice.disproves(vote, value()) || shouldJoinRestart(vote.from())) {
                 chooseAgain();
             }
         } else if (phase() == Phase.ACCEPT && isNewCut) {

@@ -100,7 +100,7 @@ public final class Joining {
         return isOutdated;
     }
 
-    /** Joining would overwrite them. If the view is decided without this server, it keeps them aside. */
+    /** Joining would overwrite them. From feature level 5, this server keeps them aside if the view is decided without it. */
     private boolean dropsOwnWrites(ViewRecord value) {
         Position stable = disk.knownStable(followed.get());
         return value.lineage().drops(stable, value.viewId() - 1, value.viewId()) || isAheadOfLogs(value, stable);
