@@ -156,6 +156,32 @@ class SickServerTest {
         assertTrue(outage.views() <= 8, outage.views() + " views");
     }
 
+    @Test
+    void aServerWhoseConnectionsBreakStaysOutToo() {
+        breakConnections();
+    }
+
+    @Tag("planted")
+    @Test
+    void theSimulatorFindsAServerThatMissesItsBrokenLinks() {
+        PlantedCore.with(PlantedBug.LINKS_WATCHED_ONLY_WHEN_NEAR)
+                .assertFinds("views", SickServerTest::breakConnections);
+    }
+
+    /** The server stops following at once, before it has missed any answer. No member keeps it out. */
+    private static void breakConnections() {
+        SimConfig config = SimConfig.sound(1, 3, 0, FsyncPolicy.DURABLE);
+        Outage outage = new Outage(config.withLoad(new SimConfig.Load(100 * MILLI, 1, 50, 4)));
+        for (int round = 0; round < 20; round++) {
+            outage.sickness.flap(3, SECOND, 0, outage.simulation.now() + SECOND);
+            List.of(1, 2).forEach(id -> outage.simulation.network().breakLink(3, id));
+            outage.runFor(3 * SECOND);
+        }
+        if (outage.views() > 8) {
+            throw new SimulationFailure("there were " + outage.views() + " views");
+        }
+    }
+
     /** At feature level 1 there is no standby, so a server that leaves the view is excluded. */
     @Test
     void aServerThatWasOftenExcludedReturnsSoonAfterItsLinksHeal() {

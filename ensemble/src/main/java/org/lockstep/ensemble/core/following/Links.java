@@ -39,6 +39,13 @@ public final class Links {
         untrusted.setWaiting(!areWhole());
     }
 
+    /** A process that has fallen behind keeps watching its links, because a broken one is often the cause. A new one does not. */
+    void lookWhileBehind(ViewRecord view) {
+        if (wereWhole) {
+            look(view);
+        }
+    }
+
     private boolean allAnswer(ViewRecord view) {
         return view.members().stream().allMatch(member -> context.peers.answers(member.serverId()));
     }

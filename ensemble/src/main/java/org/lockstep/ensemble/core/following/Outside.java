@@ -312,6 +312,9 @@ public final class Outside {
     private void askToJoin(ViewRecord decided) {
         bytesSinceJoinRequest = 0;
         boolean isNear = follower.isNear() || awaitsCut.getAsBoolean() && hasLiveMember(decided);
+        if (decided != null && !isNear) {
+            links.lookWhileBehind(decided);
+        }
         if (onlyFollows() || context.clones.isClone(context.self) || decided == null || !isNear
                 || context.lagReports.ownWish() == StandbyReason.STOPPING || context.lowDisk.stopsFollowing()) {
             return;

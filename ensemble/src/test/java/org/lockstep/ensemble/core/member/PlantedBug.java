@@ -153,6 +153,8 @@ public enum PlantedBug {
     LAGGING_SPARE_COUNTED(edit("context/JoinHorizon", "applied.compareTo(horizon) >= 0", "true")),
     /** A standby counts as a spare whenever its flapping link is up. */
     FLAPPING_LINK_TRUSTED(edit("following/Links", "broke && !areWhole()", "broke && broken.isWaiting()")),
+    /** A server outside the view does not notice a broken link that also stops its feed. */
+    LINKS_WATCHED_ONLY_WHEN_NEAR(edit("following/Outside", "links.lookWhileBehind(decided);", "")),
     /** A standby that returns counts as a spare before every member has answered it. */
     UNTRIED_LINK_TRUSTED(edit("following/Links", "!wereWhole && !allAnswer(view)", "false")),
     /** A restart believes an outdated disk, although a standby has applied more. */
