@@ -253,20 +253,6 @@ final class MembershipOperator {
         return view != null && view.voters().stream().anyMatch(voter -> !voter.hasDisk());
     }
 
-    /** Whether that voter has not been admitted yet. */
-    boolean hasNoVote(int serverId) {
-        ViewRecord view = newestView();
-        return view != null
-                && view.voters().stream().anyMatch(voter -> voter.serverId() == serverId && !voter.hasDisk());
-    }
-
-    /** Whether a change is under way while one of its voters is down. Writes may have to wait for that server. */
-    boolean awaitsVoter() {
-        return changing
-                && !ServerList.voterIds(wanted).stream()
-                        .allMatch(id -> simulation.machine(id).isUp());
-    }
-
     /** The newest view that any server knows to be decided, or has installed. */
     private @Nullable ViewRecord newestView() {
         return machines()

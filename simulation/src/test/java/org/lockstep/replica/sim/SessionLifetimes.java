@@ -126,7 +126,6 @@ final class SessionLifetimes {
                 .filter(Machine::isUp)
                 .toList();
         if (!simulation.network().isHealthy()
-                || simulation.operator().awaitsVoter()
                 || !running.stream().allMatch(machine -> machine.isHealthy() && !machine.isStopping())) {
             return null;
         }

@@ -330,8 +330,7 @@ final class Simulation {
         return switch (config.lasting()) {
             case STUCK_DISK -> !isViewOfAll()
                     && Arrays.stream(machines).skip(1).map(Machine::disk).anyMatch(disk -> disk.installed == null || disk.lazy);
-            case DEAD, BROKEN_LINK -> Arrays.stream(machines).skip(1).allMatch(machine -> machine.disk().installed == null)
-                    || Arrays.stream(machines, 1, config.voters()).anyMatch(machine -> operator.hasNoVote(machine.serverId()));
+            case DEAD, BROKEN_LINK -> Arrays.stream(machines).skip(1).allMatch(machine -> machine.disk().installed == null);
             case NOTHING -> false;
         };
     }
