@@ -236,14 +236,9 @@ class EnsembleTest {
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync"})
     void aServerWithAnEmptyDiskGetsACopyOfTheState(String policy) throws Exception {
-        // Server 3 must be a member until the logs are trimmed: they are kept for a standby that lags.
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, policy, 3).with("checkpointMillis", "100").withoutDemotions()) {
+        try (EmbeddedEnsemble ensemble = withAShortLog(dir, policy)) {
             ensemble.form();
-            BooleanSupplier passed = ensemble.checkpointsPassed(1, 2, 3);
-            for (int round = 0; round < 8 || !passed.getAsBoolean(); round++) {
-                writeAndReadEverywhere(ensemble, "round" + round + "-", 300, 1, 2, 3);
-                Thread.sleep(250); // a checkpoint passes, and takes the log along
-            }
+            writeMuch(ensemble, 1, 2, 3);
             ensemble.stop(3);
             ensemble.wipe(3);
             ensemble.awaitView(2, 1, 2);
