@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.sim.SourceEdit;
+import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.sim.SlowFeeders.Scenario;
 
 /** See {@link SlowFeeders}. */
@@ -25,7 +26,7 @@ class SlowFeederTest {
     @ParameterizedTest
     @EnumSource
     void theStandbyCatchesUp(Scenario scenario) {
-        LongStream.rangeClosed(1, SEEDS)
+        LongStream.rangeClosed(1, SEEDS * FsyncPolicy.values().length)
                 .forEach(seed -> assertDoesNotThrow(() -> SlowFeeders.run(scenario, seed), "seed " + seed));
     }
 
