@@ -33,6 +33,10 @@ public final class FileCalls {
         scheduler.crashPoint();
     }
 
+    public static void awaitHeldFiles() {
+        scheduler.awaitMonitor();
+    }
+
     public static FileChannel open(Path file, OpenOption... options) throws IOException {
         List<OpenOption> given = List.of(options);
         if (given.contains(StandardOpenOption.CREATE_NEW)

@@ -23,6 +23,8 @@ final class InstrumentedStorage extends ClassLoader {
     private static final String CALLS = "org/lockstep/log/sim/FileCalls";
     private static final String CHANNEL = "java/nio/channels/FileChannel";
     private static final String FILES = "java/nio/file/Files";
+    /** The log and the state share one, whose synchronized methods contain crash points. */
+    private static final String HELD_FILES = "org/lockstep/files/HeldFiles";
 
     /** Calls that {@link FileCalls} has a method for, with the same name and parameters. */
     private static final Set<String> REDIRECTED = Set.of(
@@ -103,6 +105,9 @@ final class InstrumentedStorage extends ClassLoader {
             }
             if (OBSERVED.contains(owner + "." + name)) {
                 super.visitMethodInsn(Opcodes.INVOKESTATIC, CALLS, "crashPoint", "()V", false);
+            }
+            if (opcode == Opcodes.INVOKEVIRTUAL && owner.equals(HELD_FILES)) {
+                super.visitMethodInsn(Opcodes.INVOKESTATIC, CALLS, "awaitHeldFiles", "()V", false);
             }
             super.visitMethodInsn(opcode, owner, name, type, isInterface);
         }

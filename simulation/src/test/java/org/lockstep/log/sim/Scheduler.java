@@ -41,6 +41,8 @@ final class Scheduler {
     private Runnable interruption;
     private boolean aims;
     private RuntimeException failure;
+    private Object monitor = new Object();
+    private boolean isMonitorHeldByPausedThread;
 
     Scheduler(Random random) {
         this.random = random;
@@ -56,6 +58,7 @@ final class Scheduler {
         pointsUntilInterruption = 0;
         threads.clear();
         failure = null;
+        isMonitorHeldByPausedThread = false;
         switchProbability = random.nextDouble();
         crashAt(crashPoint);
     }
@@ -105,10 +108,32 @@ final class Scheduler {
         }
         Fiber fiber = Fiber.current();
         if (fiber != null && !hasCrashed() && random.nextDouble() < switchProbability) {
-            fiber.await(() -> true);
+            pause(fiber);
         }
         if (--pointsUntilCrash <= 0) {
             throw new Crash();
+        }
+    }
+
+    private void pause(Fiber fiber) {
+        boolean holdsMonitor = Thread.holdsLock(monitor);
+        isMonitorHeldByPausedThread |= holdsMonitor;
+        fiber.await(() -> true);
+        isMonitorHeldByPausedThread &= !holdsMonitor;
+    }
+
+    /** Any step may hold this monitor at a crash point. It must call {@link #awaitMonitor} before it enters. */
+    void shareMonitor(Object shared) {
+        monitor = shared;
+    }
+
+    /** Lets the others run until the shared monitor is free. Blocking on it would stop its owner too. */
+    void awaitMonitor() {
+        while (isMonitorHeldByPausedThread) {
+            if (hasCrashed()) {
+                throw new Crash();
+            }
+            pause(Fiber.current());
         }
     }
 

@@ -63,6 +63,7 @@ final class StorageProcess implements TailMedium, AutoCloseable {
 
     void recover(Path dataDir, String bootId) {
         directory = DataDirectory.open(dataDir, workload.options(), bootId);
+        scheduler.shareMonitor(directory.heldFiles());
         log = LmdbLog.openMember(
                 directory, workload.configuredPolicy(), workload.options(), new MetricRegistry(), this);
         log.onFailure(scheduler::fail);
