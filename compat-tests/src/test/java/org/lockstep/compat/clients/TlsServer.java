@@ -22,9 +22,11 @@ final class TlsServer extends Cleanup implements AutoCloseable {
     final TlsKeys keys;
     final int securePort = FreePorts.next();
     final ServerProcess process;
+    private final Path directory;
 
     /** @param type of the server's files: pem, jks, p12 or bcfks */
     TlsServer(Path directory, String type, Consumer<ServerOptions> settings) throws Exception {
+        this.directory = directory;
         keys = new TlsKeys(directory.resolve("keys"));
         ServerOptions options = new ServerOptions(Files.createDirectories(directory)).heapMegabytes(256)
                 .jvmFlag("-Dio.netty.leakDetection.level=paranoid")
@@ -79,9 +81,9 @@ final class TlsServer extends Cleanup implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder("openssl", "s_client", "-connect", ServerProcess.HOST + ":" + port,
                 "-CAfile", keys.trustFile("pem").toString(), "-verify_return_error", "-ign_eof");
         builder.command().addAll(List.of(arguments));
-        Process process = builder.redirectErrorStream(true).start();
-        process.getOutputStream().write(input.getBytes());
-        process.getOutputStream().flush();
+        // A pipe would break if OpenSSL is refused and exits before the input is written.
+        Path inputFile = Files.writeString(Files.createTempFile(directory, "openssl", ".in"), input);
+        Process process = builder.redirectInput(inputFile.toFile()).redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes());
         process.waitFor(10, TimeUnit.SECONDS);
         return printed;
