@@ -7,10 +7,12 @@ import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.lockstep.log.sim.Scheduler.Step;
 
 class SchedulerTest {
     @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void threadsTakeTurnsAtAMonitorThatIsHeldAcrossACrashPoint() {
         Scheduler scheduler = new Scheduler(new Random(1));
         Object monitor = new Object();
