@@ -221,16 +221,36 @@ archive_checksums() {
     ((JAVA_MAJOR < 25)) || "$program" "$(real_path "$JAVA")" "$SERVER_LIB"/{,lib/}*.jar "$CLI_JAR" || :
 } 2>/dev/null
 
-# build NAME MAVEN_ARGUMENT...: builds a part of the source tree that is not built yet.
+# lock_sources -s|-x: takes a shared or exclusive lock on descriptor 9, where the system and the file system have such locks.
+lock_sources() {
+    local code=0
+    flock -n "$1" 9 2>/dev/null || code=$? # has a fallback
+    ((code == 1)) || return 0
+    echo "Waiting for another build in $LOCKSTEP_HOME to finish ..." >&2
+    flock "$1" 9 # has a fallback
+    # shellcheck disable=SC2034
+    WAITED_FOR_BUILD=true
+}
+
+# build_if_missing JAR NAME: builds the server and the command line, unless JAR exists. Two builds in one tree break each other,
+# and a jar appears before the libraries that it needs, so this first waits for a build that another script has started.
+build_if_missing() {
+    [[ -z ${LOCKSTEP_BUILDING:-} ]] || return 0 # the build itself runs 'zkServer.sh prepare'
+    {
+        lock_sources -s
+        [[ -f $1 ]] || lock_sources -x
+        [[ -f $1 ]] || build "$2"
+    } 9<"$LOCKSTEP_HOME"
+}
+
 build() {
     local name=$1 out stamp
-    shift
     command -v mvn >/dev/null || die 1 "Error: $name is not built and mvn is not in PATH; install Maven, or build elsewhere."
     echo "Building $name for the first time (mvn package) ..." >&2
     # The date that the server shows is that of the source.
     stamp=$(TZ=UTC0 git -C "$LOCKSTEP_HOME" log -1 --date=format-local:%Y-%m-%dT%H:%M:%SZ --format=%cd 2>/dev/null)
     if ! out=$(cd "$LOCKSTEP_HOME" \
-        && mvn -q -B -DskipTests ${stamp:+"-Dproject.build.outputTimestamp=$stamp"} package "$@" 2>&1); then
+        && LOCKSTEP_BUILDING=true mvn -q -B -DskipTests ${stamp:+"-Dproject.build.outputTimestamp=$stamp"} package -pl tools/cli -am 2>&1); then
         echo "$out" >&2
         die 1 "Error: building $name failed; see above."
     fi
@@ -268,14 +288,14 @@ is_copy_from() {
 # Builds the server if it is missing, and sets JAVA and OPENS. The command line is built with it: building that later would
 # replace the jars under a running server.
 require_server() {
-    [[ -f $SERVER_JAR ]] || build "the server" -pl tools/cli -am
+    [[ -f $SERVER_JAR && ! -f $LOCKSTEP_HOME/pom.xml ]] || build_if_missing "$SERVER_JAR" "the server"
     find_java
     find_opens
 }
 
 # Builds the command line if it is missing, and sets JAVA and TOOLS_CLASSPATH. LOCKSTEP_CLI_CLASSPATH names other classes for it.
 require_cli() {
-    [[ -n ${LOCKSTEP_CLI_CLASSPATH:-} || -f $CLI_JAR || $SERVER_LIB == */lib ]] || build "the command line" -pl tools/cli -am
+    [[ -n ${LOCKSTEP_CLI_CLASSPATH:-} || $SERVER_LIB == */lib ]] || build_if_missing "$CLI_JAR" "the command line"
     TOOLS_CLASSPATH=${LOCKSTEP_CLI_CLASSPATH:-$CLI_JAR:$SERVER_LIB/lockstep-server.jar:$CLI_CLASSPATH}
     find_java
 }
