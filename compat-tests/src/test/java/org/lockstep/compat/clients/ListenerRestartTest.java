@@ -93,7 +93,13 @@ class ListenerRestartTest {
 
     @Test
     void theLastReleaseHandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
-        handOverBothWaysAndActivate(Release.latest(), 6);
+        handOverBothWaysAndActivate(Release.latest(), 7);
+    }
+
+    @Tag("release")
+    @Test
+    void aReleaseOfLevel6HandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
+        handOverBothWaysAndActivate(Release.lastOfLevel6(), 6);
     }
 
     @Tag("release")

@@ -164,7 +164,13 @@ class EnsembleUpgradeTest {
 
     @Test
     void aRollingUpgradeFromTheLastReleaseAndTheWayBackLoseNothing() throws Exception {
-        upgradeGoBackAndActivate(Release.latest(), 6);
+        upgradeGoBackAndActivate(Release.latest(), 7);
+    }
+
+    @Tag("release")
+    @Test
+    void aRollingUpgradeAtLevel6AndTheWayBackLoseNothing() throws Exception {
+        upgradeGoBackAndActivate(Release.lastOfLevel6(), 6);
     }
 
     @Tag("release")

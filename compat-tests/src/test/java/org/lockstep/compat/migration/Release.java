@@ -74,6 +74,11 @@ public record Release(String commit, Path home) {
         return all().get(5);
     }
 
+    /** The last release that lacks feature level 7. */
+    public static Release lastOfLevel6() throws IOException, InterruptedException {
+        return all().get(6);
+    }
+
     public static Release latest() throws IOException, InterruptedException {
         return build("../.ci/build-releases", "--last").get(0);
     }

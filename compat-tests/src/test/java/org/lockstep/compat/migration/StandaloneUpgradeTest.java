@@ -58,7 +58,8 @@ class StandaloneUpgradeTest {
                                 Release.lastOfLevel2(),
                                 Release.lastOfLevel3(),
                                 Release.lastOfLevel4(),
-                                Release.lastOfLevel5())
+                                Release.lastOfLevel5(),
+                                Release.lastOfLevel6())
                         .map(release -> Arguments.of(release, "write-barrier")));
     }
 
