@@ -80,7 +80,7 @@ done
 if [[ -n $FORCE ]]; then
     ! find_user_of "$data" || die 1 "Error: a server is using $data as process $PID; stop it first."
     echo "Force enabled, data/txnlog directories will be re-initialized"
-    rm -rf "$data"/lockstep-[0-9] "$data/zookeeper-takeover" "${log:-$data}/lockstep-3" \
+    rm -rf "$data"/lockstep-{[0-9],[1-9][0-9]} "$data/zookeeper-takeover" "${log:-$data}/lockstep-3" \
         || die 1 "Error: cannot delete the old data in $data."
     move_quarantined_data "$data"
 fi

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.admin.ScriptRunner.Running;
+import org.lockstep.compat.clients.Await;
 
 /**
  * Two scripts start in a fresh clone. A stand-in for Maven holds the first build at a chosen step.

@@ -303,7 +303,7 @@ class ZkServerScriptTest {
         Run again = initialize.run("--myid=4", file);
         assertEquals(1, again.code());
         assertTrue(again.err().contains("data already exists in " + data), again.toString());
-        Path levelMark = Files.createFile(pidFile.resolveSibling("lockstep-9"));
+        Path levelMark = Files.createFile(pidFile.resolveSibling("lockstep-10"));
         Path quarantined = Files.createDirectories(pidFile.resolveSibling("damaged-20260101-000000/lockstep-3"));
         assertEquals(0, initialize.run("--myid=1001", "--force", file).code());
         assertFalse(Files.exists(levelMark) || Files.exists(quarantined));

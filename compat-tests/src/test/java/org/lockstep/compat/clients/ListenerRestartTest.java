@@ -117,12 +117,12 @@ class ListenerRestartTest {
     private void handOverBothWaysAndActivate(Release old, int oldLevel) throws Exception {
         takeOverFrom(old, oldLevel);
         assertEquals(KEPT, server.finish(server.takeOver(old::install)));
-        assertEquals(KEPT, server.finish(server.takeOver(options -> options.set("featureLevel", "7"))));
-        Await.until("the new level", () -> server.current().log().contains("Feature level 7 is active"));
+        assertEquals(KEPT, server.finish(server.takeOver(options -> options.set("featureLevel", "8"))));
+        Await.until("the new level", () -> server.current().log().contains("Feature level 8 is active"));
         assertKeptAndNothingRepeats();
 
         String refusal = server.takeOver(old::install).awaitStatus();
-        assertTrue(refusal.contains("lockstep-9 was written by another version"), refusal);
+        assertTrue(refusal.contains("lockstep-10 was written by another version"), refusal);
         workerComesAndGoes();
         assertEquals(2, connections.get());
     }

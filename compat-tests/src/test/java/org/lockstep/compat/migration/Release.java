@@ -122,7 +122,9 @@ public record Release(String commit, Path home) {
         install(options);
         server.launch();
         assertEquals(EXIT_DATA_DIRECTORY, server.awaitExit(ServerProcess.PATIENCE), server.logTail());
-        assertTrue(server.logTail().matches("(?s).*lockstep-[4-9] was written by another version.*"), server.logTail());
+        assertTrue(
+                server.logTail().matches("(?s).*lockstep-([4-9]|10) was written by another version.*"),
+                server.logTail());
         assertEquals(before, contents(server.dataDir()));
     }
 

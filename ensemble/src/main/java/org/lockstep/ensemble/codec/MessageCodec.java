@@ -45,6 +45,7 @@ public final class MessageCodec {
     private static final int STATUS_WITH_LINEAGE = 48;
     private static final int PROMISE_WITH_EXTENT = 49;
     private static final int OBSTACLE = 50;
+    private static final int PROMISE_WITH_SLOTS = 51;
     private static final long LEASE_NANOS_MAX = 3_600_000_000_000L;
 
     private MessageCodec() {}
@@ -112,7 +113,8 @@ public final class MessageCodec {
         } else if (message instanceof Message.Promise promise) {
             boolean hasProgress = !promise.progress().equals(Progress.NONE);
             int type = promise.progress().closedCleanly() ? PROMISE_AFTER_CLEAN_CLOSE : hasProgress ? PROMISE_WITH_PROGRESS : PROMISE;
-            begin(out, promise.progress().extent() == null ? type : PROMISE_WITH_EXTENT, promise.viewId(), promise.ballot());
+            int extentType = ProgressCodec.hasSlots(promise.progress()) ? PROMISE_WITH_SLOTS : PROMISE_WITH_EXTENT;
+            begin(out, promise.progress().extent() == null ? type : extentType, promise.viewId(), promise.ballot());
             Fields.writeReport(out, promise.report());
             Fields.writeBallot(out, promise.acceptedBallot());
             Fields.writeViewOrNone(out, promise.accepted());
@@ -205,7 +207,7 @@ public final class MessageCodec {
             case SETTINGS -> new Message.Settings(SettingsCodec.readOfServer(in));
             case PREPARE -> new Message.Prepare(Fields.readViewId(in), Fields.readBallot(in),
                     Fields.readViewOrNone(in, "prepare carries the previous view"));
-            case PROMISE, PROMISE_WITH_PROGRESS, PROMISE_AFTER_CLEAN_CLOSE, PROMISE_WITH_EXTENT -> decodePromise(in, type);
+            case PROMISE, PROMISE_WITH_PROGRESS, PROMISE_AFTER_CLEAN_CLOSE, PROMISE_WITH_EXTENT, PROMISE_WITH_SLOTS -> decodePromise(in, type);
             case OBSTACLE -> new Message.Obstacle(Fields.readViewId(in), SettingsCodec.readText(in, "reason"));
             case REFUSED -> new Message.Refused(Fields.readViewId(in), Fields.readBallot(in));
             case ACCEPT -> new Message.Accept(Fields.readViewId(in), Fields.readBallot(in), Fields.readView(in));
@@ -257,7 +259,7 @@ public final class MessageCodec {
         Ballot acceptedBallot = Fields.readBallot(in);
         ViewRecord accepted = Fields.readViewOrNone(in, "promise carries a value");
         Progress progress = type == PROMISE ? Progress.NONE
-                : ProgressCodec.read(in, type == PROMISE_AFTER_CLEAN_CLOSE, type == PROMISE_WITH_EXTENT);
+                : ProgressCodec.read(in, type == PROMISE_AFTER_CLEAN_CLOSE, type == PROMISE_WITH_EXTENT, type == PROMISE_WITH_SLOTS);
         return new Message.Promise(viewId, ballot, report, acceptedBallot, accepted, progress);
     }
 }

@@ -2,8 +2,10 @@ package org.lockstep.ensemble.codec;
 
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Extent;
 import org.lockstep.ensemble.core.Progress;
+import org.lockstep.ensemble.core.Trim;
 
 /** Encodes the {@link Progress} at the end of a promise. */
 @NullMarked
@@ -18,17 +20,37 @@ final class ProgressCodec {
         if (extent != null) {
             out.putFlag(progress.closedCleanly());
             out.putUnsigned(extent.installedViewId());
-            FollowingCodec.writePosition(out, extent.stable());
-            out.putFlag(extent.endsView());
+            AppliedSlots stable = extent.stable();
+            if (hasSlots(progress)) {
+                out.putUnsigned(stable.viewId());
+                Fields.writeTrim(out, stable.last());
+            } else {
+                FollowingCodec.writePosition(out, stable.position());
+            }
+            out.putFlag(stable.endsView());
         }
     }
 
-    /** The type of the message says whether there is an extent, and without one, whether the log was closed. */
-    static Progress read(WireReader in, boolean closedCleanly, boolean hasExtent) throws MalformedMessageException {
+    /** Whether its extent says more than the last slot, which needs protocol version 9. */
+    static boolean hasSlots(Progress progress) {
+        Extent extent = progress.extent();
+        return extent != null && !extent.stable().equals(extent.stable().lastSlotOnly());
+    }
+
+    /** The type of the message says which kind of extent there is, and without one, whether the log was closed. */
+    static Progress read(WireReader in, boolean closedCleanly, boolean hasExtent, boolean hasSlots)
+            throws MalformedMessageException {
         long applied = in.readIndex(Long.MAX_VALUE, "applied position");
         OptionalLong formerMark = in.readFlag("promise has a former mark")
                 ? OptionalLong.of(in.readIndex(Long.MAX_VALUE, "former mark"))
                 : OptionalLong.empty();
+        if (hasSlots) {
+            return new Progress(
+                    applied,
+                    formerMark,
+                    in.readFlag("log was closed"),
+                    new Extent(Fields.readViewId(in), readSlots(in)));
+        }
         if (hasExtent) {
             return new Progress(
                     applied,
@@ -44,5 +66,15 @@ final class ProgressCodec {
             throw new MalformedMessageException("a promise of this type must carry progress");
         }
         return progress;
+    }
+
+    private static AppliedSlots readSlots(WireReader in) throws MalformedMessageException {
+        long viewId = Fields.readViewId(in);
+        Trim last = Fields.readTrim(in);
+        AppliedSlots slots = new AppliedSlots(viewId, last, in.readFlag("state ends its view"));
+        if (!slots.last().equals(last) || slots.equals(slots.lastSlotOnly())) {
+            throw new MalformedMessageException("the applied slots of a promise are not in their shortest form");
+        }
+        return slots;
     }
 }

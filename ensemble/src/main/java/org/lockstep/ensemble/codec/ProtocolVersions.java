@@ -1,9 +1,11 @@
 package org.lockstep.ensemble.codec;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Extent;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Progress;
 import org.lockstep.ensemble.core.ServerSettings;
@@ -18,12 +20,13 @@ import org.lockstep.ensemble.core.ViewRecord;
  * settings of feature level 3. Version 5 adds the views of feature level 4, the promise after an orderly stop, and what
  * concerns slow disks. Version 6 adds the views of feature level 5, histories, the extent in a promise, and obstacles.
  * Version 7 adds the views of feature level 6, and the standby reasons for a low disk and a relapse.
- * Version 8 adds the views of feature level 7.
+ * Version 8 adds the views of feature level 7. Version 9 adds those of level 8, the trims of their histories, and
+ * the last index of each sender in a promise.
  */
 @NullMarked
 public final class ProtocolVersions {
     public static final int OLDEST = 2;
-    public static final int NEWEST = 8;
+    public static final int NEWEST = 9;
 
     private static final int WITH_SETTINGS = 3;
     private static final int WITH_CLOCKS = 4;
@@ -32,11 +35,15 @@ public final class ProtocolVersions {
     private static final int WITH_HISTORIES = 6;
     private static final int WITH_SESSION_STEPS = 7;
     private static final int WITH_LARGE_QUOTAS = 8;
+    private static final int WITH_APPLIED_SLOTS = 9;
 
     private ProtocolVersions() {}
 
     /** The oldest version in which a server can take part in an ensemble at this feature level. */
     public static int neededAt(int featureLevel) {
+        if (featureLevel >= SharedSettings.LEVEL_APPLIED_SLOTS) {
+            return WITH_APPLIED_SLOTS;
+        }
         if (featureLevel >= SharedSettings.LEVEL_LARGE_QUOTAS) {
             return WITH_LARGE_QUOTAS;
         }
@@ -63,6 +70,13 @@ public final class ProtocolVersions {
         ViewRecord view = newestView(message);
         if (view != null && neededAt(view.featureLevel()) > version) {
             return null;
+        }
+        if (message instanceof Message.Status status
+                && status.lineage().histories().stream().anyMatch(history -> history.trim() != null)) {
+            return null;
+        }
+        if (message instanceof Message.Promise promise && ProgressCodec.hasSlots(promise.progress())) {
+            return translate(withLastSlotOnly(promise), version);
         }
         if (version >= WITH_SESSION_STEPS) {
             return message;
@@ -130,6 +144,14 @@ public final class ProtocolVersions {
         }
         boolean tooNew = message instanceof Message.Settings || message instanceof Message.Ping;
         return tooNew ? null : message;
+    }
+
+    private static Message withLastSlotOnly(Message.Promise promise) {
+        Progress progress = promise.progress();
+        Extent extent = Objects.requireNonNull(progress.extent());
+        Extent older = new Extent(extent.installedViewId(), extent.stable().lastSlotOnly());
+        return withProgress(
+                promise, new Progress(progress.applied(), progress.formerMark(), progress.closedCleanly(), older));
     }
 
     private static Message withProgress(Message.Promise promise, Progress progress) {

@@ -6,8 +6,12 @@ import org.jspecify.annotations.NullMarked;
  * How far a disk has come, in whichever view. It tells restored disks from intact ones, and which is the newest.
  *
  * @param installedViewId the last view that it has installed, even if that log is of no use now; 0 for none
- * @param stable the end of its state, or of the copy of the log that continues the state
- * @param endsView whether the state has begun a later view, so that it can apply no more slots of this one
+ * @param stable its state, with the copy of the log that continues the state
  */
 @NullMarked
-public record Extent(long installedViewId, Position stable, boolean endsView) {}
+public record Extent(long installedViewId, AppliedSlots stable) {
+    /** As before protocol version 9, which knows only the last slot. */
+    public Extent(long installedViewId, Position last, boolean endsView) {
+        this(installedViewId, AppliedSlots.at(last).withEndsView(endsView));
+    }
+}

@@ -32,10 +32,10 @@ public sealed interface Input {
     /**
      * Before the first tick: what the disk shows besides {@link Recovered}.
      *
-     * @param stable see {@link Extent}, also for {@code endsView}
-     * @param lastApplied the last slot that an earlier process is known to have applied, or {@link Position#START}
+     * @param stable see {@link Extent}
+     * @param lastApplied what an earlier process is known to have applied, even if only the log has it
      */
-    record Found(Position stable, boolean endsView, Position lastApplied) implements Input {}
+    record Found(AppliedSlots stable, AppliedSlots lastApplied) implements Input {}
 
     /**
      * What this server does about its low disk. It may come before the first tick, and holds until the next one.

@@ -27,8 +27,26 @@ public record Lineage(List<History> histories) {
         RESTORE
     }
 
-    /** @param after the last log position that it has kept of the earlier views */
-    public record History(long firstViewId, long id, Position after, Loss loss) {}
+    /**
+     * @param after the last log position that it has kept of the earlier views
+     * @param trim what it has kept of the view of {@code after}. Null for a cut, which keeps every slot up to there,
+     *     and below feature level 8.
+     */
+    public record History(
+            long firstViewId,
+            long id,
+            Position after,
+            Loss loss,
+            @Nullable Trim trim) {
+        public History(long firstViewId, long id, Position after, Loss loss) {
+            this(firstViewId, id, after, loss, null);
+        }
+
+        boolean keeps(AppliedSlots state) {
+            long last = after.index() < 0 ? Order.NONE : Order.of(after);
+            return state.isWithin(after.viewId(), trim == null ? Trim.upTo(last, Roster.VOTERS_MAX) : trim);
+        }
+    }
 
     public Lineage {
         histories = List.copyOf(histories);
@@ -60,14 +78,14 @@ public record Lineage(List<History> histories) {
     }
 
     /**
-     * Whether a view after {@code afterViewId}, and up to {@code upToViewId}, has dropped the stable position {@code
-     * position}. The loss of unsynced writes does not count, because it needs no restored disk.
+     * Whether a view after {@code afterViewId}, and up to {@code upToViewId}, has dropped any of the {@code stable}
+     * slots. The loss of unsynced writes does not count, because it needs no restored disk.
      */
-    public boolean drops(Position position, long afterViewId, long upToViewId) {
+    public boolean drops(AppliedSlots stable, long afterViewId, long upToViewId) {
         for (History history : histories) {
             long first = history.firstViewId();
-            boolean isInRange = first > Math.max(afterViewId, position.viewId()) && first <= upToViewId;
-            if (isInRange && history.loss() != Loss.UNSYNCED && position.compareTo(history.after()) > 0) {
+            boolean isInRange = first > Math.max(afterViewId, stable.viewId()) && first <= upToViewId;
+            if (isInRange && history.loss() != Loss.UNSYNCED && !history.keeps(stable)) {
                 return true;
             }
         }

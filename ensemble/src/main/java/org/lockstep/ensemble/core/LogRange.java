@@ -51,7 +51,7 @@ public record LogRange(Position after, List<ViewRecord> views, List<Slot> slots)
     /** Whether a view in this range has cut off the slot at {@code position}. */
     public boolean cutsOff(Position position) {
         for (ViewRecord view : views) {
-            if (view.viewId() > position.viewId() && !view.mayFollow(position)) {
+            if (view.viewId() > position.viewId() && !view.mayFollow(AppliedSlots.at(position))) {
                 return after.compareTo(position) < 0;
             }
         }

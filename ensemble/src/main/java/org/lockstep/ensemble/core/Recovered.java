@@ -14,28 +14,27 @@ import java.util.List;
  * @param flushedMark the place ({@link Order}) in {@code installed} up to which everything stable is on the medium
  * @param acceptor the voter's memory, or null
  * @param staged the values whose base is staged and not installed
- * @param applied the place of the order at which the state machine stands, {@link Position#START} when it is empty; a learner
- *     or an observer goes on from there
+ * @param applied what the state machine has applied; a learner or an observer goes on from there
  * @param closedAt where the log ended when {@code installedAs} stopped in an orderly way ({@link MemberLog#markClosed}); null if it did
  *     not, or if the log no longer reaches that far
  */
 public record Recovered(ViewRecord installed, MemberId installedAs, Trim last, Kept kept, boolean damaged,
-        long flushedMark, AcceptorRecord acceptor, List<ViewRecord> staged, Position applied, Trim closedAt) {
+        long flushedMark, AcceptorRecord acceptor, List<ViewRecord> staged, AppliedSlots applied, Trim closedAt) {
     /** Without an orderly stop. */
     public Recovered(ViewRecord installed, MemberId installedAs, Trim last, Kept kept, boolean damaged, long flushedMark,
-            AcceptorRecord acceptor, List<ViewRecord> staged, Position applied) {
+            AcceptorRecord acceptor, List<ViewRecord> staged, AppliedSlots applied) {
         this(installed, installedAs, last, kept, damaged, flushedMark, acceptor, staged, applied, null);
     }
 
     /** With an empty state machine. */
     public Recovered(ViewRecord installed, MemberId installedAs, Trim last, Kept kept, boolean damaged, long flushedMark,
             AcceptorRecord acceptor, List<ViewRecord> staged) {
-        this(installed, installedAs, last, kept, damaged, flushedMark, acceptor, staged, Position.START);
+        this(installed, installedAs, last, kept, damaged, flushedMark, acceptor, staged, AppliedSlots.NONE);
     }
 
     /** The same, with the state machine at this place. */
-    public Recovered withApplied(Position place) {
-        return new Recovered(installed, installedAs, last, kept, damaged, flushedMark, acceptor, staged, place, closedAt);
+    public Recovered withApplied(AppliedSlots slots) {
+        return new Recovered(installed, installedAs, last, kept, damaged, flushedMark, acceptor, staged, slots, closedAt);
     }
 
     /** The same with everything stable on the medium up to this place of the installed view. */

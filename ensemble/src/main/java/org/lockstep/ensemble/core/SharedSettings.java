@@ -49,8 +49,11 @@ public record SharedSettings(
     /** Members keep enough log for each other to postpone their checkpoints. */
     public static final int LEVEL_POSTPONED_CHECKPOINTS = 7;
 
+    /** The first level at which checkpoints and histories record the last index of each sender. */
+    public static final int LEVEL_APPLIED_SLOTS = 8;
+
     /** The highest level that this build supports. */
-    public static final int LEVEL_MAX = 7;
+    public static final int LEVEL_MAX = 8;
 
     public static final int DEFAULT_JOURNAL_BYTES = 8 << 20;
 

@@ -105,11 +105,6 @@ public final class Trim {
         return index <= lastIndexes[rank];
     }
 
-    /** For a position in the view that this trim ends. After a restore, two views of different sizes can share an id. */
-    public boolean covers(Position position) {
-        return position.rank() < ranks() && covers(position.index(), position.rank());
-    }
-
     /** Whether the place {@code order} ({@link Order}) belongs to the final sequence. */
     public boolean covers(long order) {
         return covers(Order.index(order), Order.rank(order));

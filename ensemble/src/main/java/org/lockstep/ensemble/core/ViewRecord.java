@@ -160,18 +160,14 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
         return false;
     }
 
-    /**
-     * Whether what was delivered up to {@code applied} in the view before is a beginning of this view's base. It is not when
-     * every disk had lost its tail, and the cut forgot some of it.
-     */
-    public boolean continues(Position applied) {
-        return applied.viewId() == baseViewId()
-                && (applied.index() < 0 || applied.rank() < trim.ranks() && trim.covers(applied.index(), applied.rank()));
+    /** Whether this view's base has every slot of that state. It has not if a restart has given up some. */
+    public boolean mayFollow(AppliedSlots state) {
+        return state.isWithin(baseViewId(), trim);
     }
 
-    /** Whether a state that stands at {@code applied} has nothing in it that this view's base lacks, as far as its trim tells. */
-    public boolean mayFollow(Position applied) {
-        return applied.viewId() < baseViewId() || continues(applied);
+    /** Whether this view can begin next in a log that has been read up to {@code position}. */
+    public boolean continues(Position position) {
+        return position.viewId() == baseViewId() && mayFollow(AppliedSlots.at(position));
     }
 
     /** The smallest number of voters of which any two sets share one. */

@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 import org.lockstep.ensemble.core.AcceptorRecord;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Extent;
 import org.lockstep.ensemble.core.Kept;
@@ -182,6 +183,10 @@ final class Samples {
                 new Progress(-1, OptionalLong.empty(), random.nextBoolean(), new Extent(viewId(), position(), random.nextBoolean()))));
         all.add(new Message.Status(viewId(), viewId(), false, false, true,
                 Lineage.NONE.with(new Lineage.History(9, random.nextLong(), new Position(5, 3, 1), Lineage.Loss.RESTORE))));
+        all.add(new Message.Promise(viewId(), ballot(), report(), ballot(), null,
+                new Progress(-1, OptionalLong.empty(), false, new Extent(viewId(), new AppliedSlots(viewId(), Trim.of(4, -1, 3), true)))));
+        all.add(new Message.Status(viewId(), viewId(), false, false, true,
+                Lineage.NONE.with(new Lineage.History(9, 1, new Position(5, 3, 1), Lineage.Loss.NONE, Trim.of(2, 3)))));
         all.add(new Message.Obstacle(viewId(), "a disk is outdated"));
         all.add(new Message.ClockQuery(-7));
         all.add(new Message.ClockReading(-7, 1_700_000_000_000L, Message.ClockReading.NOT_AGREED));

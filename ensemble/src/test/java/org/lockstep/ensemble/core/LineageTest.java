@@ -83,18 +83,27 @@ class LineageTest {
     void aHistoryDropsWhatFollowsItsBaseUnlessThatWasUnsynced(Loss loss) {
         Lineage lineage = Lineage.NONE.with(history(5, 7, loss));
         Position beyond = new Position(4, 10, 2);
-        assertEquals(loss != Loss.UNSYNCED, lineage.drops(beyond, 4, 5));
-        assertFalse(lineage.drops(new Position(4, 10, 1), 4, 5), "the end of the base");
-        assertFalse(lineage.drops(new Position(5, 0, 0), 4, 5), "a slot of the history itself");
-        assertFalse(lineage.drops(beyond, 0, 4), "the history begins after the range");
-        assertFalse(lineage.drops(beyond, 5, 9), "the history begins before the range");
+        assertEquals(loss != Loss.UNSYNCED, lineage.drops(AppliedSlots.at(beyond), 4, 5));
+        assertFalse(lineage.drops(AppliedSlots.at(new Position(4, 10, 1)), 4, 5), "the end of the base");
+        assertFalse(lineage.drops(AppliedSlots.at(new Position(5, 0, 0)), 4, 5), "a slot of the history itself");
+        assertFalse(lineage.drops(AppliedSlots.at(beyond), 0, 4), "the history begins after the range");
+        assertFalse(lineage.drops(AppliedSlots.at(beyond), 5, 9), "the history begins before the range");
+    }
+
+    @Test
+    void aHistoryDropsASlotThatItsBaseLacksBeforeItsEnd() {
+        Lineage lineage = Lineage.NONE.with(new History(5, 7, new Position(4, 10, 1), Loss.NONE, Trim.of(9, 10)));
+        assertTrue(lineage.drops(new AppliedSlots(4, Trim.of(10, 10), false), 4, 5));
+        assertFalse(lineage.drops(new AppliedSlots(4, Trim.of(9, 10), false), 4, 5));
+        assertFalse(lineage.drops(new AppliedSlots(4, Trim.of(9, 8), false), 4, 5));
+        assertTrue(lineage.drops(new AppliedSlots(4, Trim.of(9, 8), true), 4, 5), "it can apply no more of that view");
     }
 
     @Test
     void aRestoreDropsTheViewsThatItSkips() {
         Lineage lineage = Lineage.NONE.with(new History(9, 7, new Position(4, 10, 1), Loss.RESTORE));
-        assertTrue(lineage.drops(new Position(6, 0, 0), 6, 9));
-        assertFalse(lineage.drops(new Position(3, 99, 0), 3, 9));
+        assertTrue(lineage.drops(AppliedSlots.at(new Position(6, 0, 0)), 6, 9));
+        assertFalse(lineage.drops(AppliedSlots.at(new Position(3, 99, 0)), 3, 9));
     }
 
     @Test

@@ -34,7 +34,7 @@ public final class MemoryLog {
 
     public Recovered recover() {
         return new Recovered(installed, installedAs, installed == null ? null : last(), kept, false, Order.NONE, acceptor,
-                staged.stream().map(Message.Transfer::value).toList(), copied);
+                staged.stream().map(Message.Transfer::value).toList(), AppliedSlots.at(copied));
     }
 
     /** A copy of the disk as it is now, which recovery reports as {@code keptOfView}. */

@@ -69,7 +69,7 @@ public abstract class ScriptedServer {
 
     public void start() {
         MemberId self = new MemberId(id, log.diskId, ++incarnations);
-        core = new EnsembleMember(self, options(), log.recover().withApplied(applied.place()));
+        core = new EnsembleMember(self, options(), log.recover().withApplied(AppliedSlots.at(applied.place())));
         owesRows = false;
         started();
     }

@@ -1,8 +1,11 @@
 package org.lockstep.ensemble.sim;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
@@ -17,10 +20,17 @@ final class BranchChecker extends Checker {
     private final Simulation simulation;
     private final Set<ViewRecord> earlierViews;
     private final Map<ViewRecord, Long> bases = new HashMap<>();
+    private final Map<Promiser, History> promised = new HashMap<>();
+    private final Map<Ballot, List<History>> received = new HashMap<>();
+    /** For each restart, the states of the voters whose promises its coordinator had before it proposed it. */
+    private final Map<ViewRecord, List<History>> mustKeep = new HashMap<>();
+
     private final History beforeCopies;
     private final boolean isDurable;
     private History acknowledged = History.EMPTY;
     private boolean hasLostUnsynced;
+
+    private record Promiser(MemberId process, Ballot ballot) {}
 
     /** @param beforeCopies what was acknowledged when the earliest of the restored copies was taken */
     BranchChecker(Simulation simulation, SimConfig config, History beforeCopies) {
@@ -32,11 +42,27 @@ final class BranchChecker extends Checker {
     }
 
     @Override
-    void onPromise(MemberId from, Message.Promise promise) {}
+    void onPromise(MemberId from, Message.Promise promise) {
+        promised.putIfAbsent(
+                new Promiser(from, promise.ballot()),
+                simulation.node(from.serverId()).applied().lastSlot());
+    }
+
+    @Override
+    void onPromiseReceived(MemberId from, Message.Promise promise) {
+        if (promise.accepted() != null) {
+            mustKeep.putIfAbsent(promise.accepted(), List.of());
+        }
+        received.computeIfAbsent(promise.ballot(), first -> new ArrayList<>())
+                .add(promised.getOrDefault(new Promiser(from, promise.ballot()), History.EMPTY));
+    }
 
     @Override
     void onAccept(Message.Accept accept, long upNanos) {
         ViewRecord view = accept.value();
+        if (isDurable && view.origin() != ViewRecord.Origin.SURVIVORS) {
+            mustKeep.putIfAbsent(view, List.copyOf(received.getOrDefault(accept.ballot(), List.of())));
+        }
         require(
                 !view.isRestore() || view.voters().stream().noneMatch(voter -> isAbsentWithMore(voter, view)),
                 "view %d gives up writes without the report of a voter that has more",
@@ -77,6 +103,13 @@ final class BranchChecker extends Checker {
 
     @Override
     void onInstalled(int serverId, ViewRecord view, History base) {
+        for (History state : mustKeep.getOrDefault(view, List.of())) {
+            require(
+                    state.isPrefixOf(base),
+                    "view %d drops %s, although the promise came before the proposal",
+                    view.viewId(),
+                    state.position());
+        }
         require(
                 bases.computeIfAbsent(view, first -> base.hash) == base.hash,
                 "server %d mixes two histories in view %d",

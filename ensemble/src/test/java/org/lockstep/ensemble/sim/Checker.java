@@ -295,6 +295,8 @@ class Checker {
     /** A server has copied another's state. */
     void onStateReplaced(MemberId member, History state, History next) {}
 
+    void onPromiseReceived(MemberId from, Message.Promise promise) {}
+
     /** A server moves its data aside. */
     void onOutvoted(int serverId) {
         throw new SimulationFailure("server " + serverId + " takes its data for that of another history");

@@ -1,12 +1,15 @@
 package org.lockstep.ensemble.sim;
 
+import java.util.ArrayDeque;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 
 /**
  * The order from its very beginning on, views and slots, as an immutable list that shares its beginning; equal hashes mean equal
- * sequences.
+ * sequences. Only the checkers may act on a hash, because a real server has none.
  */
 final class History {
     static final History EMPTY = new History(null, null, null, 0, 17);
@@ -49,6 +52,60 @@ final class History {
             return slot.position();
         }
         return view == null ? Position.START : Position.beginOf(view.viewId());
+    }
+
+    /** What a checkpoint of it records. The beginning of a view moves no position there. */
+    History lastSlot() {
+        History at = this;
+        while (at.view != null) {
+            at = at.before;
+        }
+        return at;
+    }
+
+    /** All that a server can know of the slots in its last view. */
+    AppliedSlots slots() {
+        AppliedSlots.Tracker slots = new AppliedSlots.Tracker(AppliedSlots.at(position()));
+        for (History at = this; at.slot != null; at = at.before) {
+            slots.add(at.slot.position());
+        }
+        return slots.get();
+    }
+
+    /** What a server knows of a checkpoint of it. */
+    AppliedSlots checkpointedSlots() {
+        History start = this;
+        while (start.slot != null) {
+            start = start.before;
+        }
+        AppliedSlots slots = lastSlot().slots().withEndsView(view != null);
+        return ViewRecord.levelOf(start.view) >= SharedSettings.LEVEL_APPLIED_SLOTS ? slots : slots.lastSlotOnly();
+    }
+
+    /** The beginning that ends at {@code position}, or null. */
+    History at(Position position) {
+        History at = this;
+        while (at.position().compareTo(position) > 0) {
+            at = at.before;
+        }
+        return at.position().equals(position) ? at : null;
+    }
+
+    /** What a server with this history has once it has applied the rest of {@code log}, which must have its position. */
+    History continuedBy(History log) {
+        History from = log.at(position());
+        if (from.hash == hash) {
+            return log;
+        }
+        ArrayDeque<History> rest = new ArrayDeque<>();
+        for (History at = log; at != from; at = at.before) {
+            rest.addFirst(at);
+        }
+        History result = this;
+        for (History entry : rest) {
+            result = entry.slot != null ? result.append(entry.slot) : result.append(entry.view);
+        }
+        return result;
     }
 
     /** Whether this is a beginning of {@code longer}. */

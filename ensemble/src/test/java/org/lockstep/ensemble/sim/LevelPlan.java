@@ -31,7 +31,7 @@ public record LevelPlan(Release start, boolean upgrades) {
         return switch (number % CYCLE) {
             case 4, 14, 25 -> upgradeFrom(1);
             case 9, 22 -> upgradeFrom(2);
-            case 19, 28 -> OLDER.get(2 * number / CYCLE % OLDER.size());
+            case 19, 28 -> OLDER.get((number / CYCLE * 2 + number % CYCLE / 28) % OLDER.size());
             default -> NEWEST;
         };
     }

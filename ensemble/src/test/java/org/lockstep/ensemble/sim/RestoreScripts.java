@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.sim;
 
 import java.util.List;
+import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 
@@ -110,6 +111,74 @@ final class RestoreScripts {
         run.kill(3);
         run.node(3).setLowDisk(false, false);
         copies.restore(run);
+    }
+
+    /** The standby has applied a slot that is missing from the middle of a member's log, and takes part in the start. */
+    static void withHole(ScriptedRun run) {
+        Copies copies = copyWithHole(run);
+        run.kill(1, 2);
+        copies.restore(run);
+    }
+
+    /** The same, but the standby comes when the others serve. */
+    static void withHoleBeforeLateStandby(ScriptedRun run) {
+        copyWithHole(run).restoreWithoutThird(run);
+    }
+
+    /** The standby comes when the restored members have accepted their restart and cannot decide it, so it decides that itself. */
+    static void decidedByLateStandby(ScriptedRun run) {
+        Copies copies = copyWithHole(run);
+        run.kill(1, 2, 3);
+        copies.restore(run);
+        int acceptor = run.awaitSent(Message.Accepted.class);
+        run.kill(1, 2);
+        run.start(acceptor, 3);
+        run.simulation.network().watch((message, from) -> {
+            if (message instanceof Message.Prepare && from == acceptor) {
+                run.simulation.after(1, () -> {
+                    run.kill(acceptor);
+                    run.start(acceptor);
+                });
+            }
+        });
+        run.runMillis(3000);
+        run.simulation.network().watch((message, from) -> {});
+    }
+
+    /** A member's state shows that the logs are outdated. The standby has more, and promises while that restore is staged. */
+    static void beforeLatePromise(ScriptedRun run) {
+        makeStandby(run);
+        Copies copies = Copies.take(run);
+        run.runMillis(300);
+        copies.first().replaceState(run.node(1).applied());
+        run.runMillis(300);
+        run.kill(1, 2);
+        run.node(3).setFsyncNanos(1500 * SimConfig.MILLI);
+        copies.restore(run);
+        run.runMillis(5000);
+        run.node(3).setFsyncNanos(SimConfig.MILLI);
+        run.node(3).setLowDisk(false, false);
+    }
+
+    private static void makeStandby(ScriptedRun run) {
+        run.node(3).setLowDisk(true, false);
+        run.awaitView(1, 2);
+    }
+
+    /** One copy has a hole, and the other is from before the slot that fills it. Returns when the standby has both slots. */
+    private static Copies copyWithHole(ScriptedRun run) {
+        makeStandby(run);
+        Copies early = Copies.take(run);
+        run.simulation.clients().spread(List.of(1, 2));
+        run.simulation.network().slowDown(1, 2, 15 * SimConfig.MILLI);
+        run.await("hole", () -> run.node(2).disk().hasHoleFilledBy(run.node(1).disk()));
+        Copies copies = new Copies(early.first(), run.node(2).disk().copy(), early.acknowledged());
+        run.simulation.clients().fallSilent();
+        run.runMillis(200);
+        run.node(3).disk().replaceState(run.node(3).applied());
+        run.simulation.network().heal();
+        run.node(3).setLowDisk(false, false);
+        return copies;
     }
 
     private static void changeView(ScriptedRun run) {

@@ -53,6 +53,25 @@ class RestoredDisksTest {
                 Script.RESTORE_BESIDE_A_STANDBYS_PROMISE,
                 "without the report",
                 edit("election/Acceptor", "orOlderLog(report)", "report")),
+        ONLY_LAST_SLOT_COMPARED(
+                Script.RESTORE_WITH_HOLE,
+                MIXED + "|came before the proposal",
+                edit(
+                        "AppliedSlots",
+                        "end.reaches(padded(end.ranks()))",
+                        "end.reaches(lastSlotOnly().padded(end.ranks()))")),
+        HISTORY_WITHOUT_TRIM(
+                Script.RESTORE_WITH_HOLE_BEFORE_LATE_STANDBY,
+                MIXED,
+                edit("election/Base", "listsTrim ? trim : null", "null")),
+        OWN_DECISION_TRUSTED(
+                Script.RESTORE_DECIDED_BY_LATE_STANDBY,
+                MIXED,
+                edit("member/EnsembleMember", "lifecycle.ownBallotDecided(", "lifecycle.learnDecided(")),
+        RESTORE_IGNORES_LATE_PROMISE(
+                Script.RESTORE_BEFORE_LATE_PROMISE,
+                "came before the proposal",
+                edit("election/ViewChoice", "|| previous == null) {", "|| previous == null || value.isRestore()) {")),
         MISSING_VOTER_NOT_AWAITED(
                 Script.RESTORE_OF_DIFFERENT_AGES,
                 "without the report",

@@ -35,6 +35,10 @@ enum Script implements Scenario {
     RESTORE_BESIDE_A_STANDBYS_PROMISE(3, DURABLE, RestoreScripts::besideAStandbysPromise),
     RESTORE_BEHIND_LATER_VIEW(3, DURABLE, RestoreScripts::behindLaterView),
     RESTORE_BEHIND_FOLLOWER(3, DURABLE, RestoreScripts::behindFollower),
+    RESTORE_WITH_HOLE(3, DURABLE, RestoreScripts::withHole),
+    RESTORE_WITH_HOLE_BEFORE_LATE_STANDBY(3, DURABLE, RestoreScripts::withHoleBeforeLateStandby),
+    RESTORE_DECIDED_BY_LATE_STANDBY(3, DURABLE, RestoreScripts::decidedByLateStandby),
+    RESTORE_BEFORE_LATE_PROMISE(3, DURABLE, RestoreScripts::beforeLatePromise),
     RESTORE_OF_DIFFERENT_AGES(3, DURABLE, RestoreScripts::ofDifferentAges);
 
     private final int voters;

@@ -11,7 +11,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.lockstep.ensemble.core.AcceptorRecord;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
@@ -38,6 +40,7 @@ final class SimDisk {
     private MemberId installedAs;
     private History base = History.EMPTY;
     private History state = History.EMPTY;
+    private History lastApplied = History.EMPTY;
     private int logFrom;
     private TreeMap<Long, Slot> main = new TreeMap<>();
     private TreeMap<Long, Slot> tail = new TreeMap<>();
@@ -85,7 +88,7 @@ final class SimDisk {
     }
 
     void forgetLogBelow(int count) {
-        logFrom = Math.max(logFrom, Math.min(count, state.count));
+        logFrom = Math.max(logFrom, Math.min(count, state.lastSlot().count));
     }
 
     /** Another state takes the place of what was there. */
@@ -131,6 +134,7 @@ final class SimDisk {
     /** The power is gone: what was only in the page cache is lost, but perhaps for a beginning that was on its way. */
     void losePower(SplittableRandom random) {
         lostPowerInView = true;
+        lastApplied = History.EMPTY;
         int kept = lazy || arrival.isEmpty() ? 0 : random.nextInt(arrival.size() + 1);
         for (int i = 0; i < kept; i++) {
             long order = arrival.poll();
@@ -168,6 +172,7 @@ final class SimDisk {
         copy.installedAs = installedAs;
         copy.base = base;
         copy.state = state;
+        copy.lastApplied = lastApplied;
         copy.logFrom = logFrom;
         copy.main = new TreeMap<>(main);
         copy.tail = new TreeMap<>(tail);
@@ -197,19 +202,47 @@ final class SimDisk {
         return damaged;
     }
 
+    /** Judges log and state as {@code LogFit} does in a server. */
     Recovered recover() {
         Trim last = installed == null ? null : last();
         Recovered found = new Recovered(installed, installedAs, last, kept(), damaged, flushedMark, acceptor,
-                staged.stream().map(Message.Transfer::value).toList(), state.position()).withClosingMark(closingMark);
-        return isBehindState() ? found.withCopiedState(lazy) : found;
+                staged.stream().map(Message.Transfer::value).toList(), state.checkpointedSlots()).withClosingMark(closingMark);
+        if (damaged || installed == null) {
+            return found;
+        }
+        if (isBehindState()) {
+            return found.withCopiedState(lazy);
+        }
+        return continuesState() ? found : found.withoutBase(true);
     }
 
-    /** Whether a state was copied that stands behind the log's end, in the same view. */
+    /** What a server finds out besides, as {@code StableSlots} does. The copy of the log is not simulated. */
+    Input.Found describe() {
+        boolean readsLog = installed != null && installed.equals(recover().decided());
+        AppliedSlots applied = readsLog ? lastApplied.slots() : AppliedSlots.at(lastApplied.position());
+        return new Input.Found(state.checkpointedSlots(), applied);
+    }
+
+    /** A file in the page cache names the last slot that was applied. */
+    void noteApplied(History applied) {
+        lastApplied = applied;
+    }
+
+    /** Whether the log lacks slots of the installed view that the state has. */
     boolean isBehindState() {
-        Position at = state.position();
-        long order = state.slot == null ? Order.NONE : Order.of(at.index(), at.rank());
-        return installed != null && at.viewId() == installed.viewId() && order != Order.NONE
-                && !main.containsKey(order) && !tail.containsKey(order);
+        AppliedSlots slots = state.checkpointedSlots().withEndsView(false);
+        return installed != null && slots.viewId() == installed.viewId() && !slots.isWithin(slots.viewId(), last());
+    }
+
+    private boolean continuesState() {
+        Position at = state.lastSlot().position();
+        return at.viewId() < installed.viewId() ? new Content(base, logFrom).reachesBackTo(at) : at.viewId() == installed.viewId();
+    }
+
+    /** Whether {@code other} has a slot that this log lacks, and that is ordered before this log's last one. */
+    boolean hasHoleFilledBy(SimDisk other) {
+        Trim last = last();
+        return other.written.stream().anyMatch(order -> !last.covers(order) && order < last.lastOrder());
     }
 
     private Kept kept() {
@@ -305,11 +338,8 @@ final class SimDisk {
         };
         base = before.append(install.view());
         if (install.base() == Effect.Base.STAGED) {
-            logFrom = state.isPrefixOf(base) ? Math.min(logFrom, state.count) : base.count;
-        }
-        if (!state.isPrefixOf(base)) {
-            // What a cut has forgotten was in the state: with the base comes another.
-            state = base;
+            History kept = base.at(state.lastSlot().position());
+            logFrom = kept == null ? base.count : Math.min(logFrom, kept.count);
         }
         installed = install.view();
         lazy = (bug == PlantedBug.OWN_FSYNC_POLICY ? configured : ViewRecord.policyOf(installed, configured)).isLazy();
@@ -350,9 +380,10 @@ final class SimDisk {
 
     /** What is transferred: a whole history, of which the sender's log has what lies behind the first {@code from} entries. */
     record Content(History history, int from) {
-        /** Whether a server that has {@code applied} this much can go on by the log. */
-        boolean goesOnFrom(History applied) {
-            return applied.count >= from && applied.isPrefixOf(history);
+        /** Whether the log has this position, which is all that a sender knows of the receiver's state. */
+        boolean reachesBackTo(Position position) {
+            History at = history.at(position);
+            return at != null && at.count >= from;
         }
     }
 

@@ -56,6 +56,8 @@ final class SimNode {
     private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
     private final DiskQueue queue;
     private History applied = History.EMPTY;
+    /** Where the state stood at the start, if it had already begun a later view. */
+    private History endOfView;
     private final ArrayDeque<Long> inbox = new ArrayDeque<>();
     private final List<Barrier> barriers = new ArrayList<>();
     private final ArrayDeque<byte[]> submitted = new ArrayDeque<>();
@@ -153,7 +155,11 @@ final class SimNode {
         core = new EnsembleMember(self, options, disk.recover());
         simulation.settings().configure(serverId, core);
         core.handle(carried);
+        core.handle(disk.describe());
         core.handle(lowDisk);
+        if (config.endNanos() != 0 && config.seed() % 13 == 0) {
+            core.handle(new Input.SteadyHeartbeat());
+        }
         if (config.changesVoters() && disks > 1) {
             // Its configuration may be outdated. A server remembers its ensemble outside the disk (FoundingGuard).
             core.handle(new Input.HoldFirstView(true));
@@ -161,7 +167,8 @@ final class SimNode {
         if (core.status().decided() != null) {
             simulation.checker().onDecided(core.status().decided(), simulation); // who was alone has told nobody
         }
-        applied = disk.state();
+        applied = disk.state().lastSlot();
+        endOfView = disk.state() == applied ? null : applied;
         adoptRoster();
         reads = new SimReads(simulation, this, config.bug());
         simulation.trace(serverId, "starts", self.incarnation());
@@ -330,6 +337,9 @@ final class SimNode {
     void receive(MemberId from, Message message) {
         whenAwake(() -> {
             simulation.traceMessage(from.serverId(), serverId, message);
+            if (message instanceof Message.Promise promise) {
+                simulation.checker().onPromiseReceived(from, promise);
+            }
             if (message instanceof Message.Feed feed && skipsFeed()) {
                 core.handle(new Input.SkippedFeed(from, feed)); // as a server does that is behind with applying
             } else {
@@ -372,9 +382,19 @@ final class SimNode {
         }
     }
 
-    private boolean canStage(Message.Transfer transfer) {
+    /** A joiner gets what follows its own position, or else copies the state. */
+    private void stage(Message.Transfer transfer) {
+        ViewRecord value = transfer.value();
         SimDisk.Content content = (SimDisk.Content) transfer.content();
-        return content.goesOnFrom(disk.state()) || content.goesOnFrom(applied);
+        if (self.equals(value.source())) {
+            content = copied(value);
+        } else if (content.reachesBackTo(applied.position())) {
+            content = new SimDisk.Content(applied.continuedBy(content.history()), content.from());
+        } else {
+            following.fetchToJoin(value.source().serverId(), process);
+            return;
+        }
+        queue.add(new Effect.Stage(new Message.Transfer(transfer.ballot(), transfer.attempt(), value, content)), process);
     }
 
     /** The process begins again with a state that it has copied. */
@@ -558,11 +578,8 @@ final class SimNode {
                     () -> input(mine, member -> member.handle(new Input.MissingRead(read.serverId(), read.lacking(), missing))));
         } else if (effect instanceof Effect.SendTransfer transfer) {
             sendTransfer(transfer);
-        } else if (effect instanceof Effect.Stage stage && self.equals(stage.transfer().value().source())) {
-            Message.Transfer own = stage.transfer();
-            queue.add(new Effect.Stage(new Message.Transfer(own.ballot(), own.attempt(), own.value(), copied(own.value()))), process);
-        } else if (effect instanceof Effect.Stage stage && !canStage(stage.transfer())) {
-            following.fetchToJoin(stage.transfer().value().source().serverId(), process);
+        } else if (effect instanceof Effect.Stage stage) {
+            stage(stage.transfer());
         } else if (effect instanceof Effect.RoleChanged change) {
             changeRole(change);
         } else if (effect instanceof Effect.Peers) {
@@ -642,7 +659,10 @@ final class SimNode {
     private void deliver(Effect.Deliver deliver) {
         Slot slot = deliver.slot();
         checkOwn(deliver);
-        apply(applied.append(slot));
+        History next = applied.append(slot);
+        requireOpenView(next);
+        apply(next);
+        disk.noteApplied(next);
         reads.applied(slot);
         if (config.changesVoters() && roster.apply(slot)) {
             core.handle(new Input.Adopt(roster.newest()));
@@ -658,6 +678,13 @@ final class SimNode {
                 simulation.freshness().tell(Freshness.pathOf(request), position);
                 simulation.checker().onAcknowledged(position.viewId(), applied);
             }
+        }
+    }
+
+    /** A state that has begun a later view would give the slot a zxid of that view. */
+    private void requireOpenView(History next) {
+        if (applied == endOfView && next.count > applied.count && next.at(applied.count + 1).slot != null) {
+            throw new SimulationFailure(self + " mixes two histories: it applies more of a view that it had ended at " + applied.position());
         }
     }
 
@@ -687,9 +714,15 @@ final class SimNode {
             backup = disk.copy();
         }
         if (core.status().view() == null) {
-            disk.replaceState(applied);
+            ViewRecord stored = disk.recover().decided();
+            if (!ViewRecord.hasHistories(core.status().decided()) || stored != null && stored.viewId() >= applied.position().viewId()) {
+                disk.replaceState(applied);
+            }
         } else {
             disk.checkpoint(applied);
+            if (disk.isLazy() && applied.slot != null && config.endNanos() != 0 && config.seed() % 3 == 0) {
+                core.handle(new Input.RequestFlush(applied.position().viewId(), Order.of(applied.position())));
+            }
             if (simulation.random().nextInt(3) == 0) {
                 disk.forgetLogBelow(notNeededBelow());
             }
@@ -727,7 +760,7 @@ final class SimNode {
 
     /** Somebody copies this server's state as it was checkpointed last, and will ask for what follows. */
     History giveState() {
-        following.hold(disk.state().count);
+        following.hold(disk.state().lastSlot().count);
         return disk.state();
     }
 
@@ -751,8 +784,14 @@ final class SimNode {
     private void beginView(Effect.BeginView begin) {
         simulation.trace(serverId, "begins view", begin.view().viewId());
         simulation.settings().checkMember(serverId, begin.view());
+        if (begin.fromDisk() && disk.base().at(applied.position()) == null) {
+            leave(); // the state does not fit the log, and will be replaced
+            return;
+        }
         if (begin.fromDisk()) {
             simulation.checker().onStateFollowed(self, applied, disk.base());
+            simulation.checker().onInstalled(serverId, begin.view(), applied.continuedBy(disk.base()));
+            requireOpenView(disk.base());
             if (servesOutside) {
                 keepClients(begin.view().viewId());
             } else {
@@ -809,7 +848,7 @@ final class SimNode {
         while (at.slot != null && !cut.covers(Order.of(at.position()))) {
             at = at.before;
         }
-        return new SimDisk.Content(at, Math.min(at.count, disk.state().count));
+        return new SimDisk.Content(at, Math.min(at.count, disk.state().lastSlot().count));
     }
 
     private void sendTransfer(Effect.SendTransfer transfer) {

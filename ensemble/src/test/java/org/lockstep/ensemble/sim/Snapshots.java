@@ -24,14 +24,16 @@ final class Snapshots {
         SplittableRandom random = simulation.random();
         long restoreAt = config.calmNanos() / 2;
         long span = random.nextBoolean() ? restoreAt / 2 : 1 + random.nextLong(100 * SimConfig.MILLI);
-        boolean stopsServers = random.nextBoolean();
+        // Copies from the last moments lack only a few slots, which may be in the middle of a log.
+        boolean areRecent = span <= 100 * SimConfig.MILLI && random.nextBoolean();
+        long firstAt = areRecent ? restoreAt - span : restoreAt / 4;
+        boolean stopsServers = !areRecent && random.nextBoolean();
         boolean takesAll = random.nextInt(3) == 0;
         for (int serverId = 1; serverId <= config.servers(); serverId++) {
             SimNode node = simulation.node(serverId);
             if (takesAll || random.nextInt(3) > 0) {
                 simulation.at(
-                        restoreAt / 4 + random.nextLong(span),
-                        stopsServers ? () -> stopAndCopy(node) : () -> copy(node));
+                        firstAt + random.nextLong(span), stopsServers ? () -> stopAndCopy(node) : () -> copy(node));
             }
         }
         simulation.at(restoreAt, this::restore);

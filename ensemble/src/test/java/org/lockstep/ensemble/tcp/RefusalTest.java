@@ -186,14 +186,14 @@ class RefusalTest {
     @Test
     void anotherVersionOfTheProtocolIsAnsweredInWordsItKnows() throws IOException, MalformedMessageException {
         byte[] future = new Hello(Hello.Kind.ORDER, new MemberId(2, new UUID(2, 2), 1), 1, null, null, null).encode();
-        future[9] = 9;
+        future[9] = 10;
         ByteBuffer.wrap(future).putInt(future.length - 4, crc(future));
         Hello answer = exchange(future);
 
         assertEquals(Hello.Kind.REFUSED, answer.kind());
         assertEquals(Refusal.OTHER_VERSION, answer.refusal());
-        assertEquals("it speaks version 9 of the protocol, this server versions 2 to 8", answer.text());
-        log.await("it speaks version 9 of the protocol, this server versions 2 to 8");
+        assertEquals("it speaks version 10 of the protocol, this server versions 2 to 9", answer.text());
+        log.await("it speaks version 10 of the protocol, this server versions 2 to 9");
     }
 
     private static int crc(byte[] hello) {

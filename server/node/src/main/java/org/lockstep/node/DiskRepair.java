@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Position;
@@ -81,16 +82,18 @@ final class DiskRepair {
         measure("state.open", startNanos);
 
         membership.restore(state.membership(), newestOf(log.recovered().decided(), lastDecided));
-        Position applied = Positions.ofMark(state.mark());
+        AppliedSlots slots = Positions.slotsOf(state.mark());
+        Position applied = slots.position();
         MemberId self = membership.newSelf(storage);
         requireStart(self, log.recovered(), applied);
         ownership.claim(log.recovered());
+        requireSameHistory(slots, log.recovered().decided());
         int formerId = new StandaloneGrowth(self).formerId(log);
         DeadlyRequests deadly = storage.openDeadlyRequests(log, membership.isAlone());
         if (deadly.hasChanged()) {
             log.putRecord(DeadlyRequests.RECORD, deadly.encode());
         }
-        return new OpenDisk(storage, log, stored, state, applied, fit(log, applied), lostWrites, deadly, formerId);
+        return new OpenDisk(storage, log, stored, state, fit(log, slots), lostWrites, deadly, formerId);
     }
 
     private void measure(String timer, long startNanos) {
@@ -171,11 +174,21 @@ final class DiskRepair {
         }
     }
 
+    /** A server learns no view that drops its writes, so such a state was restored without its log. */
+    private void requireSameHistory(AppliedSlots state, @Nullable ViewRecord decided) {
+        boolean isDropped = decided != null && decided.lineage().drops(state, 0, decided.viewId());
+        if (isDropped && membership.othersHaveState() && storage.condemnState()) {
+            throw new CondemnedException(
+                    "the state has applied " + state + ", but the log is from a later start that lacked some of that");
+        }
+    }
+
     /**
      * What the core is told of this disk. If the log does not continue from the state, one of them was damaged or is an
      * older copy, and the server cannot recover from it.
      */
-    private Recovered fit(MemberLog log, Position applied) {
+    private Recovered fit(MemberLog log, AppliedSlots state) {
+        Position applied = state.position();
         Recovered found = log.recovered();
         if (membership.isAlone() || found.damaged()) {
             return found;
@@ -183,7 +196,7 @@ final class DiskRepair {
         if (found.installed() == null && found.staged().isEmpty()) {
             return storage.isReplacement() ? asReplacement(found, applied) : found;
         }
-        Recovered fitted = LogFit.of(log, applied, membership.options().policy().isLazy());
+        Recovered fitted = LogFit.of(log, state, membership.options().policy().isLazy());
         if (fitted == null) {
             storage.condemnDisk();
             throw new CondemnedException(storage.logFile() + " has no view after "

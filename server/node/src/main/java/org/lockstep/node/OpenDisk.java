@@ -1,22 +1,23 @@
 package org.lockstep.node;
 
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberLog;
-import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.node.host.Storage;
 import org.lockstep.node.host.StoredState;
 import org.lockstep.node.membership.StandaloneGrowth;
 import org.lockstep.replica.apply.DeadlyRequests;
-import org.lockstep.replica.catchup.LogFit;
+import org.lockstep.replica.apply.StateViews;
+import org.lockstep.replica.catchup.StableSlots;
 import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.machine.StateMachine;
 
 /**
  * A log and a state that belong together, and to this server.
  *
- * @param applied the position of the state
  * @param found what the first core is told of the log
  * @param formerId see {@link StandaloneGrowth#formerId}
  */
@@ -26,7 +27,6 @@ record OpenDisk(
         MemberLog log,
         StoredState stored,
         StateMachine state,
-        Position applied,
         Recovered found,
         LostWrites lostWrites,
         DeadlyRequests deadlyRequests,
@@ -34,12 +34,7 @@ record OpenDisk(
 
     /** Only before the replica has applied anything. */
     Input.Found describe() {
-        boolean hasLongerCopy =
-                LogFit.hasFollowed(log, applied) && log.copiedUpTo().compareTo(applied) > 0;
-        boolean hasBegunLaterView = !state.isFollower() && state.lastZxid() >= state.baseOf(applied.viewId() + 1);
-        return new Input.Found(
-                hasLongerCopy ? log.copiedUpTo() : applied,
-                hasBegunLaterView && !hasLongerCopy,
-                deadlyRequests.lastApplied());
+        AppliedSlots slots = StateViews.withEndOfView(state, Positions.slotsOf(state.mark()));
+        return StableSlots.find(log, slots, deadlyRequests.lastApplied());
     }
 }

@@ -62,7 +62,6 @@ final class Opening {
                 disk.state(),
                 disk.log(),
                 disk.stored().checkpoints(),
-                disk.applied(),
                 incarnations,
                 disk.lostWrites(),
                 platform.replicaOptions(membership.options().slotBytesMax()),

@@ -8,6 +8,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.LagOptions;
@@ -237,7 +238,7 @@ final class ServerMembership {
             return;
         }
         LoneStart.Obstacle obstacle =
-                LoneStart.of(self, new StandaloneGrowth(self).renamed(found).withApplied(applied));
+                LoneStart.of(self, new StandaloneGrowth(self).renamed(found).withApplied(AppliedSlots.at(applied)));
         if (obstacle == null) {
             return;
         }

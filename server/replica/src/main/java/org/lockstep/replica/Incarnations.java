@@ -89,7 +89,7 @@ final class Incarnations {
 
     private Incarnation create(Recovered found) {
         Position applied = applier.applied();
-        EnsembleMember core = resources.begin(found.withApplied(applied));
+        EnsembleMember core = resources.begin(found.withApplied(applier.appliedSlots()));
         Incarnation created = factory.create(this, core, catchUp.begin(applied));
         current.set(created);
         created.reset(found);

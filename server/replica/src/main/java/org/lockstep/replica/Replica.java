@@ -87,11 +87,10 @@ public final class Replica {
     private boolean comparisonDue;
 
     /**
-     * @param applied where {@code state} stands in the order
      * @param lostWrites what was forgotten so far; kept up to date, and stored, from here on
      * @param end ends the process; should it return, this replica does nothing any more
      */
-    public Replica(MainLoop loop, StateMachine state, MemberLog memberLog, CheckpointStore store, Position applied,
+    public Replica(MainLoop loop, StateMachine state, MemberLog memberLog, CheckpointStore store,
             ReplicaResources resources, LostWrites lostWrites, ReplicaOptions options, MetricRegistry registry,
             FatalHandler end) {
         this.loop = loop;
@@ -108,7 +107,7 @@ public final class Replica {
         settings = new ReplicaSettings(options.policy(), now -> barriers.use(now.fsyncPolicy(), now.barrierPaths()),
                 current::scheduleTurn);
         OwnBatches own = new OwnBatches(loop, clock, metrics);
-        applier = new Applier(state, applied, lostWrites, () -> log.storeLosses(lostWrites), this::sampleDigest, own::applied,
+        applier = new Applier(state, lostWrites, () -> log.storeLosses(lostWrites), this::sampleDigest, own::applied,
                 resources.deadlyRequests());
         FreshReads freshReads = new FreshReads(loop::nanoTime, options.localReads(), current, this::submitMarker,
                 state::hangsOnSessions);

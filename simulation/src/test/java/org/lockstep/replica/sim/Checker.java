@@ -134,6 +134,9 @@ final class Checker {
         boolean isMember = machine.replica().status().view() != null && at.viewId() == disk.installed.viewId();
         require(!isMember || disk.tail.isEmpty() || disk.tail.firstKey().compareTo(at) > 0,
                 "server %d writes its state as of %s, and has not flushed its log", machine.serverId(), at);
+        ViewRecord stored = disk.recovered().decided();
+        require(!ViewRecord.hasHistories(stored) || stored.viewId() >= at.viewId(),
+                "server %d writes its state as of %s, and has not stored that view", machine.serverId(), at);
     }
 
     /** A barrier at that place is over: everything before it is on the medium of all members. */

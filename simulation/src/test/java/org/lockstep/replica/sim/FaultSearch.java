@@ -48,6 +48,7 @@ record FaultSearch(Mode mode, List<SourceEdit> edits) {
         ABSENT_CACHE(Races::restartWhileACacheIsAway),
         CLOCK_JUMPS(Races::clockJumpsBesideADeadVoter),
         EXCLUSION_DURING_AN_FSYNC(Races::exclusionDuringAnFsync),
+        HUNG_LOG_AT_AN_OBSERVER(Races::viewChangeBesideAHungLog),
         FAILED_FSYNC(Races::powerLossAfterAFailedFsync),
         ISOLATED_MEMBER(Races::pingsAtAnIsolatedMember),
         ALL_MEMBERS_LEAVE(Races::allMembersLeave),

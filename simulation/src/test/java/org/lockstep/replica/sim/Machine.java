@@ -23,6 +23,7 @@ final class Machine {
     private SimHost stopping;
     private boolean observer;
     private long incarnations;
+    private long boots;
     private SimProcess process;
     private Replica replica;
     private SimFrontend frontend;
@@ -268,6 +269,10 @@ final class Machine {
         return process;
     }
 
+    long boots() {
+        return boots;
+    }
+
     long newIncarnation() {
         return ++incarnations;
     }
@@ -313,6 +318,7 @@ final class Machine {
             endProcess(!powerLoss);
         }
         if (powerLoss) {
+            boots++;
             disk().losePower(world.random());
         }
     }

@@ -1,6 +1,5 @@
 package org.lockstep.replica.sim;
 
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.lockstep.frontend.SimFrontends.Budgets;
 import org.lockstep.replica.apply.DeadlyRequests;
@@ -14,7 +13,8 @@ final class Overrides {
     Budgets budgets = Budgets.AMPLE;
     UnaryOperator<ReplicaOptions> options = UnaryOperator.identity();
     UnaryOperator<CheckpointStore> store = UnaryOperator.identity();
-    Supplier<DeadlyRequests> poisonRequests = DeadlyRequests::inMemory;
+    /** If set, it replaces those of the directory. */
+    DeadlyRequests poisonRequests;
 
     boolean logHasRoomForLargeWrites;
     /** How long a new process rehearses before it joins. */

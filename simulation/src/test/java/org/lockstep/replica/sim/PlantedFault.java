@@ -22,6 +22,7 @@ enum PlantedFault {
     TIE_TAKEN_FOR_A_MAJORITY("digest/Tally", "votes > 1 && 2 * votes > members", "2 * votes >= members",
             "discards a state that is not known to be wrong"),
     STALE_LOG_ANSWERED(Mode.EXCLUSION_DURING_AN_FSYNC, "disk/LogSide", "old.stop();", "", "uses a log that is closed"),
+    STATE_AHEAD_OF_ITS_VIEW(Mode.HUNG_LOG_AT_AN_OBSERVER, "disk/LogSide", "unstoredViews > 0", "false", "has not stored that view"),
     STATE_AHEAD_OF_ITS_LOG("disk/Checkpointer", "flushed.compareTo(currentPosition) >= 0", "true",
             "writes its state as of .*, and has not flushed its log"),
     READS_WAIT_FOR_NOTHING(Mode.CONTENTION, "view/FreshReads", "(wasLeased || isLeased()) ? NOTHING : awaited", "true ? NOTHING : NOTHING",

@@ -97,6 +97,19 @@ final class Races {
         });
     }
 
+    /** An observer follows a new view while its log's disk hangs, and the disk with its state does not. */
+    static void viewChangeBesideAHungLog(long number) {
+        SimConfig config = SimConfig.scripted(number, 3, 1, FsyncPolicy.DURABLE, 2, 50 * MILLI);
+        run(new Simulation(config, null), simulation -> {
+            pass(simulation, SECOND);
+            simulation.machine(4).disk().stick(true);
+            simulation.machine(3).kill(false);
+            pass(simulation, 4 * SECOND);
+            simulation.machine(4).disk().stick(false);
+            simulation.machine(3).start();
+        });
+    }
+
     /** A restart finds pages in the cache whose fsync has failed. Then the power fails. */
     static void powerLossAfterAFailedFsync(long number) {
         Simulation onRealLog = new Simulation(plain(number, 1), null, true);

@@ -113,7 +113,7 @@ class ReplicaScenariosTest {
         byte[] held = DeadlyRequests.inMemory().encodeWith(new DeadlyRequests.Request(status().applied(), 0));
         DeadlyRequests poison =
                 DeadlyRequests.open(directory.resolve("applying"), "boot", null, held, List.of(), false);
-        server.overrides.poisonRequests = () -> poison;
+        server.overrides.poisonRequests = poison;
 
         server.kill(false);
         server.start();

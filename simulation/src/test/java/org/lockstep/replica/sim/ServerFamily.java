@@ -16,7 +16,8 @@ public enum ServerFamily {
     /** Any mixture of the features above, except for tiny segments. */
     COMBINED(SimConfig.FIRST_COMBINED_SEED),
     LASTING_FAULTS(0),
-    RESTORED_DISKS(0);
+    RESTORED_DISKS(0),
+    HOLED_LOGS(0);
 
     public static final long MAX_NUMBER = 9_999_999;
 
@@ -35,6 +36,10 @@ public enum ServerFamily {
         switch (this) {
             case LASTING_FAULTS -> new LastingFaults(number, trace).run();
             case RESTORED_DISKS -> RestoredDisks.run(number, trace);
+            case HOLED_LOGS -> {
+                HoledLogs.Scenario[] scenarios = HoledLogs.Scenario.values();
+                HoledLogs.run(scenarios[(int) (number / 10 % scenarios.length)], number, trace);
+            }
             case COLD_CACHE -> {
                 ServerFamily[] bases = {SERVERS, STANDBY, MEMBERSHIP, KEEPER};
                 bases[(int) (number / 5 % bases.length)]

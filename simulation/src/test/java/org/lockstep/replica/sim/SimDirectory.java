@@ -2,6 +2,7 @@ package org.lockstep.replica.sim;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
@@ -34,6 +35,7 @@ final class SimDirectory implements Storage, OwnerRecord {
     private LogDisk disk;
     private StateDisk stored = new StateDisk();
     private @Nullable StateDisk imported;
+    private byte[] applying = new byte[DeadlyRequests.FILE_BYTES];
     private long copies;
     private OptionalInt ownerId = OptionalInt.empty();
     private boolean joined;
@@ -46,6 +48,7 @@ final class SimDirectory implements Storage, OwnerRecord {
     private int refusedImports;
     private long extraLogBytesMax = Long.MAX_VALUE;
     private boolean discardsState;
+    private boolean hasOtherHistory;
 
     /** Stored data fails its checks. */
     static final class Damaged extends RuntimeException {
@@ -92,6 +95,7 @@ final class SimDirectory implements Storage, OwnerRecord {
         if (whole) {
             deleteFiles();
             disk = newLogDisk();
+            applying = new byte[applying.length];
             if (simulation.world().now() >= config.calmNanos()) {
                 disk.calm(); // the faults have ended, also for a disk that is put in later
             }
@@ -108,12 +112,28 @@ final class SimDirectory implements Storage, OwnerRecord {
         Runnable files = disk.files == null ? () -> {} : disk.files.snapshot();
         StateDisk state = stored.snapshot();
         StateDisk incoming = imported == null ? null : imported.snapshot();
+        byte[] lastApplied = applying.clone();
         return () -> {
             files.run();
+            applying = lastApplied;
             disk = log;
             stored = state;
             imported = incoming;
         };
+    }
+
+    /** Makes a {@link #snapshot} put back only the log. */
+    Runnable keepingState(Runnable snapshot) {
+        return () -> {
+            StateDisk newer = stored;
+            snapshot.run();
+            stored = newer;
+        };
+    }
+
+    /** Whether it has moved the data of another history aside. */
+    boolean hasOtherHistory() {
+        return hasOtherHistory;
     }
 
     /** Lets the next opening of the log, or only of the state, fail. */
@@ -264,6 +284,7 @@ final class SimDirectory implements Storage, OwnerRecord {
                 "server %d takes its data for that of another history",
                 machine.serverId());
         replaceDisk("it is from another history");
+        hasOtherHistory = true;
         disk.calm();
     }
 
@@ -314,7 +335,13 @@ final class SimDirectory implements Storage, OwnerRecord {
 
     @Override
     public DeadlyRequests openDeadlyRequests(MemberLog log, boolean alone) {
-        return machine.overrides.poisonRequests.get();
+        if (machine.overrides.poisonRequests != null) {
+            return machine.overrides.poisonRequests;
+        }
+        byte[] record = log.record(DeadlyRequests.RECORD);
+        byte[] held = log.record(DeadlyRequests.HELD_RECORD);
+        return DeadlyRequests.open(
+                ByteBuffer.wrap(applying), "boot " + machine.boots(), record, held, List.of(), alone);
     }
 
     @Override

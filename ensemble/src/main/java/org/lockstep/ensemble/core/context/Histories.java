@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
-import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ViewRecord;
 
 /**
@@ -52,9 +52,9 @@ public final class Histories {
     /**
      * Takes note of the history that a peer's message shows, and returns whether the message may be handled.
      *
-     * @param stable supplies the last position that this server holds and knows to be stable
+     * @param stable supplies the slots that this server holds and knows to be stable
      */
-    public boolean admits(MemberId from, Message message, Supplier<Position> stable) {
+    public boolean admits(MemberId from, Message message, Supplier<AppliedSlots> stable) {
         Peers.Peer peer = context.peers.of(from.serverId());
         if (peer.claim != null && !peer.claim.process.equals(from)) {
             peer.claim = null;
@@ -89,7 +89,7 @@ public final class Histories {
         return message instanceof Message.Transfer transfer ? transfer.value() : null;
     }
 
-    private void note(Peers.Peer peer, MemberId from, long viewId, Lineage lineage, Position stable) {
+    private void note(Peers.Peer peer, MemberId from, long viewId, Lineage lineage, AppliedSlots stable) {
         if (peer.claim == null) {
             peer.claim = new Claim(from);
         }
@@ -102,7 +102,7 @@ public final class Histories {
     }
 
     /** This server has learned a view, which may part it from others. */
-    public void viewDecided(Position stable) {
+    public void viewDecided(AppliedSlots stable) {
         for (int serverId : context.peers.serverIds()) {
             Peers.Peer peer = context.peers.of(serverId);
             if (peer.claim != null) {
@@ -111,7 +111,7 @@ public final class Histories {
         }
     }
 
-    private void judge(Peers.Peer peer, Position stable) {
+    private void judge(Peers.Peer peer, AppliedSlots stable) {
         Claim claim = peer.claim;
         ViewRecord own = context.electorate.decided();
         long ownId = own == null ? 0 : own.viewId();

@@ -3,6 +3,7 @@ package org.lockstep.ensemble.core.election;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.core.AcceptorRecord;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Invariants;
@@ -30,7 +31,7 @@ import org.lockstep.ensemble.core.steady.ActiveView;
 public final class Acceptor {
     private final Context context;
     private final DiskState disk;
-    private final Supplier<Position> followed;
+    private final Supplier<AppliedSlots> followed;
     private AcceptorRecord record;
     /** Whether the log has lost some of what the stored report lists. */
     private boolean lostBase;
@@ -45,7 +46,7 @@ public final class Acceptor {
     private Message.Accept passedOn;
 
     /** @param followed how far this process has applied the order from outside the view */
-    public Acceptor(Context context, DiskState disk, AcceptorRecord stored, ViewRecord decided, Supplier<Position> followed) {
+    public Acceptor(Context context, DiskState disk, AcceptorRecord stored, ViewRecord decided, Supplier<AppliedSlots> followed) {
         this.followed = followed;
         this.context = context;
         this.disk = disk;
@@ -224,7 +225,7 @@ public final class Acceptor {
         if (record.previous() == null) {
             return Progress.NONE;
         }
-        return new Progress(disk.copiedUpTo(record.viewId(), followed.get()), formerMark(record.previous()),
+        return new Progress(disk.copiedUpTo(record.viewId(), followed.get().position()), formerMark(record.previous()),
                 disk.provesWhole(record.report()), record.promised().equals(firstLivePromise) ? null : disk.extent(followed.get()));
     }
 
@@ -233,10 +234,15 @@ public final class Acceptor {
      * 4. A cut that is staged here stands in for that mark, because every proposed cut reaches some member's mark.
      */
     private OptionalLong formerMark(ViewRecord last) {
-        boolean hadMark = lostBase && record.report().kept() == Kept.STABLE
-                && RestartReports.isSource(last, context.self, record.report());
+        boolean hadMark = lostBase && RestartReports.isSource(last, context.self, record.report()) && lostTail(record.report());
         OptionalLong staged = disk.stagedCuts(record.viewId()).min();
         return hadMark ? OptionalLong.of(Math.min(record.report().flushedMark(), staged.orElse(Long.MAX_VALUE))) : staged;
+    }
+
+    /** A log that claimed to be whole was not, if the copied state has slots that it lacked. */
+    private boolean lostTail(Report report) {
+        AppliedSlots state = followed.get().withEndsView(false);
+        return report.kept() == Kept.STABLE || mayBeCut() && !state.isWithin(report.viewId(), report.last());
     }
 
     void onAccept(int from, Message.Accept accept, ActiveView active) {
@@ -281,6 +287,8 @@ public final class Acceptor {
         if (!accept.ballot().equals(record.acceptedBallot())) {
             boolean guards = accept.value().origin() == ViewRecord.Origin.RESTART_CUT;
             if (guards && failsAsSource(accept.value())) {
+                context.out.note("cannot begin view " + record.viewId() + " as its source: its state has " + followed.get()
+                        + ", and it needs a base that ends at " + Position.of(accept.value().baseViewId(), accept.value().trim().lastOrder()));
                 answer(from); // the promise shows the coordinator why
                 return;
             }

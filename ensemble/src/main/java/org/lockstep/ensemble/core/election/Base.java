@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 
@@ -31,11 +32,22 @@ record Base(ViewRecord.Origin origin, MemberId source, long viewId, Trim trim, L
      * The history that a view with this base begins. Its id is as random as the members' incarnations, but a repeated
      * proposal gets the same one, and so need not be staged again.
      */
-    Lineage.History begin(long firstViewId, List<MemberId> members) {
+    Lineage.History begin(long firstViewId, List<MemberId> members, int featureLevel) {
         long id = trim.hashCode();
         for (MemberId member : members) {
             id = (id * MULTIPLIER + member.serverId()) * MULTIPLIER + member.incarnation();
         }
-        return new Lineage.History(firstViewId, id, Position.of(viewId, trim.lastOrder()), loss);
+        boolean listsTrim =
+                featureLevel >= SharedSettings.LEVEL_APPLIED_SLOTS && origin != ViewRecord.Origin.RESTART_CUT;
+        return new Lineage.History(
+                firstViewId, id, Position.of(viewId, trim.lastOrder()), loss, listsTrim ? trim : null);
+    }
+
+    /** Whether {@code view} keeps the same slots in the same way, from whichever source. */
+    boolean endsLike(ViewRecord view) {
+        return origin == view.origin()
+                && viewId == view.baseViewId()
+                && trim.equals(view.trim())
+                && (loss == Lineage.Loss.RESTORE) == view.isRestore();
     }
 }

@@ -217,7 +217,6 @@ final class Coordinator {
 
     void onPromise(MemberId from, Message.Promise promise) {
         ViewChoice.Vote vote = new ViewChoice.Vote(from, promise);
-        boolean isFirst = !proposer.hasPromised(from.serverId());
         if (!proposer.addPromise(vote)) {
             return;
         }
@@ -227,28 +226,23 @@ final class Coordinator {
         if (proposer.hasQuorum()) {
             deadlines.majorityPromised(previous != null && previous.memberOn(from.serverId()) == null);
         }
-        reconsider(vote, isFirst);
+        reconsider(vote);
         choose();
     }
 
-    /**
-     * A promise has come after the choice. While staging, nothing is proposed yet, so this ballot may still choose again.
-     *
-     * @param isFirst false if this server has promised before, so that the choice has taken it into account
-     */
-    private void reconsider(ViewChoice.Vote vote, boolean isFirst) {
-        // A cut that nobody has accepted gives way to a promise that would lose fewer writes.
-        boolean losesWrites = isNewCut && choice.outdates(vote, value());
+    /** A promise has come after the choice. While staging, nothing is proposed yet, so this ballot may still choose again. */
+    private void reconsider(ViewChoice.Vote vote) {
         if (phase() == Phase.STAGE) {
             // A joiner that has accepted a cut cannot copy a state for another value.
             boolean mayBeStuck = vote.promise().accepted() != null && proposer.isMissing(vote.from()) && awaitsNeededServer();
-            if (losesWrites || mayBeStuck || isFirst && choice.disproves(vote, value()) || shouldJoinRestart(vote.from())) {
+            if (choice.outdates(proposer.votes(), value()) || mayBeStuck || shouldJoinRestart(vote.from())) {
                 chooseAgain();
             }
         } else if (phase() == Phase.ACCEPT && isNewCut) {
             boolean isSource = vote.from().serverId() == value().source().serverId();
             boolean sourceRestarted = isSource && !vote.from().equals(value().source());
-            if (sourceRestarted || losesWrites && (isSource || vote.isLive())) {
+            // A cut that nobody has accepted gives way to a promise that would lose fewer writes.
+            if (sourceRestarted || (isSource || vote.isLive()) && choice.outdates(proposer.votes(), value())) {
                 proposer.giveUp();
             }
         }

@@ -3,6 +3,7 @@ package org.lockstep.ensemble.core.election;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Extent;
 import org.lockstep.ensemble.core.Input;
@@ -33,9 +34,8 @@ public final class DiskState {
     private long stagingCutFor;
     private long acceptedCutFor;
     private final List<ViewRecord> staged;
-    private Position stable = Position.START;
-    private boolean endsView;
-    private Position lastApplied = Position.START;
+    private AppliedSlots stable = AppliedSlots.NONE;
+    private AppliedSlots lastApplied = AppliedSlots.NONE;
 
     public DiskState(MemberId self, Recovered found) {
         this.self = self;
@@ -51,23 +51,19 @@ public final class DiskState {
 
     public void found(Input.Found found) {
         stable = found.stable();
-        endsView = found.endsView();
-        Position slot = found.lastApplied();
-        boolean isInLog = last() != null && kept != Kept.STABLE && slot.viewId() == installed.viewId() && slot.rank() < last.ranks()
-                && last.covers(slot.index(), slot.rank());
-        lastApplied = isInLog ? slot : Position.START;
+        AppliedSlots slots = found.lastApplied();
+        boolean isInLog = last() != null && kept != Kept.STABLE && slots.viewId() == installed.viewId() && slots.isWithin(slots.viewId(), last);
+        lastApplied = isInLog ? slots : AppliedSlots.NONE;
     }
 
     /** @param applied what this process has applied from outside the view */
-    Extent extent(Position applied) {
-        long installedId = installed == null ? 0 : installed.viewId();
-        return applied.compareTo(stable) > 0 ? new Extent(installedId, applied, false) : new Extent(installedId, stable, endsView);
+    Extent extent(AppliedSlots applied) {
+        return new Extent(installed == null ? 0 : installed.viewId(), stable.union(applied));
     }
 
-    /** The last position that this disk holds and knows to be stable, even if only its log has it. */
-    public Position knownStable(Position applied) {
-        Position stored = extent(applied).stable();
-        return lastApplied.compareTo(stored) > 0 ? lastApplied : stored;
+    /** The slots that this disk holds and knows to be stable, even if only its log has them. */
+    public AppliedSlots knownStable(AppliedSlots applied) {
+        return stable.union(applied).union(lastApplied);
     }
 
     public boolean isBlank() {
@@ -225,8 +221,7 @@ public final class DiskState {
         kept = keptOfIt;
         damaged = false;
         superseded = false;
-        stable = Position.START;
-        endsView = false;
+        stable = AppliedSlots.NONE;
         flushedMark = Order.NONE;
         staged.clear();
     }

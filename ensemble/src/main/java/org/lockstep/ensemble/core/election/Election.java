@@ -107,6 +107,11 @@ public final class Election {
         return coordinator != null && coordinator.phase() == Proposer.Phase.DECIDED ? coordinator.value() : null;
     }
 
+    /** Ends the own attempt as a failure. */
+    public void giveUp() {
+        coordinator = null;
+    }
+
     /** Whether the own attempt has failed, so that the next should wait; says so once. */
     public boolean takeFailure() {
         if (coordinator == null || coordinator.phase() != Proposer.Phase.OVER) {

@@ -1,10 +1,11 @@
 package org.lockstep.ensemble.core.election;
 
 import java.util.function.Supplier;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Effect;
+import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.Message;
-import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
@@ -18,12 +19,12 @@ import org.lockstep.ensemble.core.steady.ActiveView;
 public final class Joining {
     private final Context context;
     private final DiskState disk;
-    private final Supplier<Position> followed;
+    private final Supplier<AppliedSlots> followed;
     private Mending mending;
-    private boolean hasWarned;
+    private ViewRecord refused;
 
     /** @param followed how far this process has applied the order from outside the view */
-    public Joining(Context context, DiskState disk, Supplier<Position> followed) {
+    public Joining(Context context, DiskState disk, Supplier<AppliedSlots> followed) {
         this.followed = followed;
         this.context = context;
         this.disk = disk;
@@ -64,7 +65,8 @@ public final class Joining {
         if (value.origin() != ViewRecord.Origin.RESTART_CUT || disk.isBaseOf(value)) {
             return false;
         }
-        return value.isRestore() || Trim.upTo(disk.copiedUpTo(value.viewId(), followed.get()), value.trim().ranks()).reaches(value.trim());
+        return value.isRestore() || Trim.upTo(disk.copiedUpTo(value.viewId(), followed.get().position()), value.trim().ranks())
+                .reaches(value.trim());
     }
 
     /**
@@ -72,7 +74,7 @@ public final class Joining {
      * staged, and so has who lacks what no log holds any more.
      */
     public void onTransfer(Message.Transfer transfer) {
-        if (transfer.value().rankOf(context.self) < 0 || refusesOutdatedRestart(transfer.value()) || dropsOwnWrites(transfer.value())) {
+        if (transfer.value().rankOf(context.self) < 0 || refuses(transfer.value())) {
             return;
         }
         if (disk.holdsStaged(transfer.value())) {
@@ -85,31 +87,32 @@ public final class Joining {
         }
     }
 
-    /**
-     * Whether {@code value} restarts the ensemble in a view that this server's state has already reached; warns once if so. That view
-     * has been decided, so a disk has forgotten its vote. A standby's own promise does not show this if it was never asked to vote.
-     */
-    private boolean refusesOutdatedRestart(ViewRecord value) {
-        boolean isOutdated = value.origin() != ViewRecord.Origin.SURVIVORS && followed.get().viewId() >= value.viewId();
-        if (isOutdated && !hasWarned) {
-            hasWarned = true;
-            context.out.warn("does not restart the ensemble: this server has applied writes of view " + followed.get().viewId()
-                    + ", but the members' logs end in view " + (value.viewId() - 1) + ", so a disk is outdated. Start the remaining"
-                    + " servers with their data, or else recover from server " + context.self.serverId() + " (docs/recovery.md)");
+    /** Whether joining {@code value} would overwrite writes of this server. Warns once for each such base. */
+    private boolean refuses(ViewRecord value) {
+        AppliedSlots stable = disk.knownStable(followed.get());
+        // That view has been decided, so a disk has forgotten its vote. A standby's promise does not show this if it never had to vote.
+        boolean hasPassed = value.origin() != ViewRecord.Origin.SURVIVORS && followed.get().viewId() >= value.viewId();
+        if (!hasPassed && (value.mayFollow(stable) || mayOverwrite(value))) {
+            return false;
         }
-        return isOutdated;
+        if (refused == null || !Base.of(value).endsLike(refused)) {
+            refused = value;
+            context.out.warn(hasPassed
+                    ? "does not restart the ensemble: this server has applied writes of view " + followed.get().viewId()
+                            + ", but the members' logs end in view " + (value.viewId() - 1) + ", so a disk is outdated. Start the remaining"
+                            + " servers with their data, or else recover from server " + context.self.serverId() + " (docs/recovery.md)"
+                    : "does not join view " + value.viewId() + ": this server has applied " + stable + ", and the log of server "
+                            + value.source().serverId() + " does not continue that, so a disk is outdated. If the view begins without this"
+                            + " server, its newer writes are lost to the ensemble (docs/backup.md)");
+        }
+        return true;
     }
 
-    /** Joining would overwrite them. From feature level 5, this server keeps them aside if the view is decided without it. */
-    private boolean dropsOwnWrites(ViewRecord value) {
-        Position stable = disk.knownStable(followed.get());
-        return value.lineage().drops(stable, value.viewId() - 1, value.viewId()) || isAheadOfLogs(value, stable);
-    }
-
-    /** Whether this server was a standby, and has writes that the members' logs lack. Below feature level 5, no lineage shows that. */
-    private boolean isAheadOfLogs(ViewRecord value, Position stable) {
-        return value.origin() == ViewRecord.Origin.RESTART && !disk.livedBefore(value) && stable.viewId() == value.baseViewId()
-                && !value.trim().covers(stable);
+    /** A cut gives up unsynced writes. Below feature level 5, a member has no way to keep writes that the logs have lost. */
+    private boolean mayOverwrite(ViewRecord value) {
+        Lineage.History history = value.newHistory();
+        return history != null ? history.loss() == Lineage.Loss.UNSYNCED
+                : value.origin() != ViewRecord.Origin.RESTART || disk.livedBefore(value);
     }
 
     private void stage(Message.Transfer transfer) {

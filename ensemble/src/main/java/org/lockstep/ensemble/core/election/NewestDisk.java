@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.ensemble.core.Extent;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.Order;
@@ -33,12 +33,11 @@ final class NewestDisk {
         Candidate follower = Collections.max(
                 voters,
                 Comparator.comparing(
-                        Candidate::extent, Comparator.comparing(Extent::stable).thenComparing(Extent::endsView)));
-        Position stable = follower.extent().stable();
+                        voter -> voter.extent().stable(),
+                        Comparator.comparing(AppliedSlots::position).thenComparing(AppliedSlots::endsView)));
+        Position stable = follower.extent().stable().position();
         boolean isNewer = log == null
-                || stable.viewId() > log.viewId()
-                || stable.viewId() == log.viewId() && follower.extent().endsView()
-                || follower.storesBeyond(log.viewId(), log.trim());
+                || voters.stream().anyMatch(voter -> outdates(voter.extent().stable(), log));
         if (!isNewer || stable.equals(Position.START)) {
             return log;
         }
@@ -47,6 +46,11 @@ final class NewestDisk {
                 follower,
                 stable.viewId(),
                 Trim.upTo(stable.index() < 0 ? Order.NONE : Order.of(stable), Roster.VOTERS_MAX));
+    }
+
+    /** A state that has ended the view knows where it ends. The log may also have slots that were dropped before that. */
+    private static boolean outdates(AppliedSlots state, Base log) {
+        return !state.isWithin(log.viewId(), log.trim()) || state.viewId() == log.viewId() && state.endsView();
     }
 
     private static @Nullable Base newestLog(List<Candidate> voters, ViewRecord last) {

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Extent;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
@@ -26,25 +27,19 @@ record RestartReports(ViewRecord last, List<Candidate> candidates) {
             return Objects.requireNonNullElse(progress.extent(), new Extent(report.viewId(), Position.START, false));
         }
 
-        /** Whether its state, or the copy of the log after it, has a slot of that view beyond {@code end}. */
-        boolean storesBeyond(long viewId, Trim end) {
-            Position stable = extent().stable();
-            return stable.viewId() == viewId && !end.covers(stable);
+        /**
+         * Its stable slots. Before protocol version 6, a voter reports only what it has followed. With a former mark
+         * that proves nothing, because it may be a staged cut, which can lie at an empty slot.
+         */
+        AppliedSlots stable(long lastViewId) {
+            boolean hasFollowed =
+                    progress.extent() == null && progress.formerMark().isEmpty();
+            return hasFollowed ? AppliedSlots.at(Position.of(lastViewId, progress.applied())) : extent().stable();
         }
 
         /** How far its copy of the log reaches. A standby acknowledges what it applies, so a cut must keep that. */
         long copied() {
             return progress.applied();
-        }
-
-        /**
-         * Whether it has applied a slot beyond {@code end}, which proves that a disk is outdated. A voter with a former
-         * mark proves nothing, because it may report a staged cut, which can lie at an empty slot.
-         */
-        boolean hasAppliedBeyond(Trim end) {
-            return progress.applied() != Order.NONE
-                    && progress.formerMark().isEmpty()
-                    && !end.covers(progress.applied());
         }
     }
 
@@ -134,10 +129,12 @@ record RestartReports(ViewRecord last, List<Candidate> candidates) {
         return furthest;
     }
 
-    /** The voters that hold stable writes of the last view beyond {@code end}. */
+    /** The voters that hold stable slots of the last view that a log with this {@code end} lacks. */
     Stream<Candidate> aheadOf(Trim end) {
-        return candidates.stream()
-                .filter(candidate -> candidate.hasAppliedBeyond(end) || candidate.storesBeyond(last.viewId(), end));
+        return candidates.stream().filter(candidate -> {
+            AppliedSlots stable = candidate.stable(last.viewId());
+            return stable.viewId() == last.viewId() && !stable.isWithin(last.viewId(), end);
+        });
     }
 
     /** The members of the last view whose disks have never installed it. An intact disk does so before it votes. */

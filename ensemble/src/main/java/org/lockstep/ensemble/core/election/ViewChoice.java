@@ -21,7 +21,6 @@ import org.lockstep.ensemble.core.Voter;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.context.Obstacles;
 import org.lockstep.ensemble.core.election.RestartReports.Candidate;
-import org.lockstep.ensemble.core.election.RestartReports.Cut;
 import org.lockstep.ensemble.core.steady.ActiveView;
 
 /**
@@ -123,22 +122,20 @@ public final class ViewChoice {
         return promises >= Proposer.quorum(previous, context.options.bootstrapExpect());
     }
 
-    /** Whether this promise offers writes that {@code cut} drops. */
-    boolean outdates(Vote vote, ViewRecord cut) {
-        if (cut.isRestore()) {
-            return false; // it has weighed these promises already
+    /** Whether {@code value} is a restart, and these promises, of which some came after its choice, call for another. */
+    boolean outdates(List<Vote> votes, ViewRecord value) {
+        if (value.origin() == ViewRecord.Origin.SURVIVORS || previous == null) {
+            return false;
         }
-        Candidate candidate = vote.asCandidate();
-        RestartReports alone = new RestartReports(previous, List.of(candidate));
-        Cut offered = alone.furthestCut();
-        long furthest = offered == null ? candidate.copied() : offered.order();
-        return alone.coverAll() || !cut.trim().reaches(Trim.upTo(furthest, cut.trim().ranks()));
+        ViewRecord accepted = Proposer.highestAccepted(votes);
+        if (accepted != null) {
+            return !accepted.equals(value);
+        }
+        return !(chooseRestart(votes, false, true) instanceof RestartChoice.Restart restart && restart.base().endsLike(value));
     }
 
-    /** Whether {@code value} is a restart that claims to keep every write, and this promise shows stable ones that it lacks. */
-    boolean disproves(Vote vote, ViewRecord value) {
-        return value.origin() == ViewRecord.Origin.RESTART
-                && new RestartReports(previous, List.of(vote.asCandidate())).aheadOf(value.trim()).findAny().isPresent();
+    private RestartChoice.Outcome chooseRestart(List<Vote> votes, boolean awaitsPromise, boolean graceIsOver) {
+        return new RestartChoice(context, previous, votes.stream().map(Vote::asCandidate).toList()).choose(awaitsPromise, graceIsOver);
     }
 
     /** Whether the members that are expected to answer are a majority of the voters. A silent one is not always suspected. */
@@ -321,8 +318,7 @@ public final class ViewChoice {
             return waitForPromises(votes);
         }
         boolean graceIsOver = context.now - restartSince > context.options.restartGraceNanos();
-        RestartChoice.Outcome outcome = new RestartChoice(context, previous, votes.stream().map(Vote::asCandidate).toList())
-                .choose(awaitsPromise, graceIsOver);
+        RestartChoice.Outcome outcome = chooseRestart(votes, awaitsPromise, graceIsOver);
         return outcome instanceof RestartChoice.Restart restart ? restartFrom(restart.base(), restart.isHeld(), around)
                 : waitBecause(((RestartChoice.Wait) outcome).reason());
     }
@@ -359,7 +355,7 @@ public final class ViewChoice {
         boolean beginsHistory = mayHaveRival && settings != null && settings.featureLevel() >= SharedSettings.LEVEL_HISTORIES;
         return new ViewRecord(viewId, previous.ensembleId(), members, voters(previous.voters(), voterIds, members), base.origin(),
                 base.source(), base.trim(), roster, settings,
-                beginsHistory ? previous.lineage().with(base.begin(viewId, members)) : previous.lineage());
+                beginsHistory ? previous.lineage().with(base.begin(viewId, members, settings.featureLevel())) : previous.lineage());
     }
 
     /** Why {@link #choose} last returned null, for operators. */

@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.core.following;
 
 import java.util.function.Consumer;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.MemberId;
@@ -27,6 +28,7 @@ final class Follower {
     private final Context context;
     /** How long a feeder may take to answer. Its reads wait behind its fsyncs, so every feeder may need more than a failure timeout. */
     private DoublingDelay patience;
+    private final AppliedSlots.Tracker slots;
     private Position applied;
     private Phase phase = Phase.IDLE;
     private int feederId = Peers.NOBODY;
@@ -44,16 +46,21 @@ final class Follower {
     private ViewRecord newestView;
 
     /** {@code applied}: where the state machine stands; {@code stream}: the last that this process has used. */
-    Follower(Context context, Position applied, long stream) {
+    Follower(Context context, AppliedSlots applied, long stream) {
         this.stream = stream;
         this.context = context;
-        this.applied = applied;
+        this.applied = applied.position();
+        slots = new AppliedSlots.Tracker(applied);
         long timeoutNanos = context.options.failureTimeoutNanos();
         patience = new DoublingDelay(timeoutNanos, Math.max(timeoutNanos, context.options.slowTimeoutNanos()));
     }
 
     Position applied() {
         return applied;
+    }
+
+    AppliedSlots appliedSlots() {
+        return slots.get();
     }
 
     /** Whether all that is not here is under way, or in the feeder's memory. */
@@ -219,7 +226,11 @@ final class Follower {
         stopFetching();
         if (!range.isEmpty()) {
             range.forEach(this::beginView, deliver);
+            for (int i = 0; i < feed.slots().size(); i++) {
+                slots.add(feed.slots().get(i).position());
+            }
             applied = range.last();
+            slots.add(applied);
         }
         near = feed.near();
         noteFlushed(feed.flushed());

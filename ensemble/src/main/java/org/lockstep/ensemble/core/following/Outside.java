@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.MemberId;
@@ -55,7 +56,7 @@ public final class Outside {
      * @param awaitsCut whether this process stages an undecided view that cuts the log. It then follows no member that
      *     returns: if every state passed the cut and that view were decided, nobody could begin it.
      */
-    public Outside(Context context, CurrentRole role, Position applied, long stream, Links links, Probation probation,
+    public Outside(Context context, CurrentRole role, AppliedSlots applied, long stream, Links links, Probation probation,
             BooleanSupplier awaitsCut) {
         this.awaitsCut = awaitsCut;
         this.probation = probation;
@@ -80,9 +81,9 @@ public final class Outside {
         undelivered.forEach(forwards::submit);
     }
 
-    /** The position of the last slot or view that was delivered. */
-    public Position applied() {
-        return follower.applied();
+    /** The slots and views that were delivered. */
+    public AppliedSlots applied() {
+        return follower.appliedSlots();
     }
 
     /** The number of the last subscription. */

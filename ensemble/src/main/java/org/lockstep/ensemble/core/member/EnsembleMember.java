@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.core.member;
 
 import java.util.function.Supplier;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Effects;
 import org.lockstep.ensemble.core.EnsembleOptions;
@@ -35,7 +36,7 @@ public final class EnsembleMember {
     private final Joining joining;
     private final News news;
     private final Lifecycle lifecycle;
-    private final Supplier<Position> stable;
+    private final Supplier<AppliedSlots> stable;
     /** Whether an input has asked for a tick. That takes effect at the end of the turn, when the clock is up to date. */
     private boolean needsTick;
 
@@ -49,7 +50,7 @@ public final class EnsembleMember {
         stable = lifecycle::stable;
     }
 
-    private Position followed() {
+    private AppliedSlots followed() {
         return lifecycle.followed();
     }
 
@@ -431,7 +432,7 @@ public final class EnsembleMember {
         if (election.takeFailure()) {
             lifecycle.handler().ownAttemptFailed();
         } else if (election.decided() != null) {
-            lifecycle.learnDecided(election.decided());
+            lifecycle.ownBallotDecided(election.decided());
         }
     }
 }

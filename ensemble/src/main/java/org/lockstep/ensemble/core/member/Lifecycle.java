@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.core.member;
 
 import java.util.List;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Input.CarryOver;
 import org.lockstep.ensemble.core.Kept;
@@ -51,7 +52,7 @@ final class Lifecycle {
     private final Election election;
     private final Joining joining;
     private final OwnSlots own;
-    private final Position applied;
+    private final AppliedSlots applied;
     private final Probation probation;
     private final CurrentRole role;
     private final StallWatch stall;
@@ -146,14 +147,14 @@ final class Lifecycle {
         return active;
     }
 
-    /** How far this process has applied the log from outside the view; {@link Position#START} in a view. */
-    Position followed() {
-        return outside == null ? Position.START : outside.applied();
+    /** What this process has applied from outside the view; nothing in a view. */
+    AppliedSlots followed() {
+        return outside == null ? AppliedSlots.NONE : outside.applied();
     }
 
-    /** The last position that this server holds and knows to be stable. */
-    Position stable() {
-        return active == null ? disk.knownStable(followed()) : active.delivered();
+    /** The slots that this server holds and knows to be stable. */
+    AppliedSlots stable() {
+        return active == null ? disk.knownStable(followed()) : active.deliveredSlots();
     }
 
     boolean isFlushedByMembers(Position position) {
@@ -213,7 +214,7 @@ final class Lifecycle {
 
     /** Whether this process has nothing of any ensemble. */
     boolean isBlank() {
-        return decided == null && disk.isBlank() && applied.equals(Position.START);
+        return decided == null && disk.isBlank() && applied.position().equals(Position.START);
     }
 
     void start() {
@@ -225,8 +226,8 @@ final class Lifecycle {
         }
     }
 
-    private void goOutside(Position position) {
-        outside = new Outside(context, role, position, stream, new Links(context), probation, this::awaitsCut);
+    private void goOutside(AppliedSlots slots) {
+        outside = new Outside(context, role, slots, stream, new Links(context), probation, this::awaitsCut);
         handler = new OutOfView(context, this, outside, joining);
     }
 
@@ -264,6 +265,20 @@ final class Lifecycle {
 
     private boolean awaitsCut() {
         return disk.holdsCut(decidedViewId() + 1);
+    }
+
+    /**
+     * A ballot must propose an accepted view again, even one that drops this server's writes. This server then treats it as it would if
+     * another had decided it: as another history.
+     */
+    void ownBallotDecided(ViewRecord view) {
+        if (view.lineage().drops(stable(), decidedViewId(), view.viewId())) {
+            context.broadcast(new Message.Decided(view));
+            election.giveUp();
+            handler.ownAttemptFailed();
+        } else {
+            learnDecided(view);
+        }
     }
 
     /** A view is decided: install it if it names this incarnation; who lived in the view before and is not named is out. */
@@ -360,7 +375,7 @@ final class Lifecycle {
         context.leases.giveBack();
         context.schedule.setWaiting(false);
         disk.supersede();
-        goOutside(active.delivered());
+        goOutside(active.deliveredSlots());
         outside.standBy(active.leave());
         active = null;
         stall.watch(null, null);

@@ -47,8 +47,8 @@ public final class LoneStart {
     }
 
     private static Obstacle ofNoView(Recovered found) {
-        if (!found.applied().equals(Position.START)) {
-            return new Obstacle(true, "the state is at " + found.applied() + ", but the log knows of no view");
+        if (!found.applied().position().equals(Position.START)) {
+            return new Obstacle(true, "the state is at " + found.applied().position() + ", but the log knows of no view");
         }
         return found.staged().isEmpty() ? null
                 : new Obstacle(true, "the log holds part of another server's log, but no view of its own");

@@ -3,6 +3,7 @@ package org.lockstep.ensemble.core.steady;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Invariants;
 import org.lockstep.ensemble.core.Message;
@@ -452,6 +453,10 @@ public final class ActiveView {
     /** This member is not in the next view. Returns its undelivered writes in order, sent ones too: the trim may cut them. */
     public List<byte[]> leave() {
         return own.leave(sequencer.pending(me));
+    }
+
+    public AppliedSlots deliveredSlots() {
+        return new AppliedSlots(record.viewId(), sequencer.deliveredIndexes(), false);
     }
 
     /** The position of the last slot delivered here, or the beginning of the view. */

@@ -8,6 +8,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.EnsembleOptions;
@@ -75,7 +76,8 @@ class AcceptorTest {
         if (holdsBase) {
             disk.staged(cut);
         }
-        Acceptor acceptor = new Acceptor(context, disk, null, LAST, () -> new Position(2, appliedIndex, 1));
+        Acceptor acceptor =
+                new Acceptor(context, disk, null, LAST, () -> AppliedSlots.at(new Position(2, appliedIndex, 1)));
         Ballot ballot = new Ballot(1, 2, 1);
         acceptor.onPrepare(2, new Message.Prepare(3, ballot, LAST), null);
         for (int i = 0; i < 10; i++) { // until no lease is left
@@ -91,7 +93,8 @@ class AcceptorTest {
     }
 
     private Cut cutWithStandbyAt(long applied) {
-        Acceptor acceptor = new Acceptor(context, disk, null, LAST, () -> Position.of(LAST.viewId(), applied));
+        Acceptor acceptor =
+                new Acceptor(context, disk, null, LAST, () -> AppliedSlots.at(Position.of(LAST.viewId(), applied)));
         acceptor.onPrepare(1, new Message.Prepare(3, new Ballot(2, 1, 1), LAST), null);
         acceptor.onFlushedAll(context.out.flushToken(), null);
         Message.Promise promise = (Message.Promise) ((Effect.Send) context.out.get(context.out.size() - 1)).message();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.AcceptorRecord;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
@@ -54,7 +55,7 @@ class LoneStartTest {
     void aBlankDiskAndOneThatWasUsedAloneWillDo() {
         assertEquals(new UUID(4, 2), view(1, 1).members().get(0).diskId());
         assertNull(LoneStart.of(SELF, Recovered.BLANK));
-        assertNull(LoneStart.of(SELF, holding(view(3, 1), null).withApplied(new Position(3, 5, 0))));
+        assertNull(LoneStart.of(SELF, holding(view(3, 1), null).withApplied(AppliedSlots.at(new Position(3, 5, 0)))));
         AcceptorRecord promised = AcceptorRecord.after(view(3, 1)).promise(new Ballot(1, 1, 7), Report.withoutBase(3));
         assertNull(LoneStart.of(SELF, holding(view(3, 1), promised)));
         AcceptorRecord first = AcceptorRecord.after(null).accept(new Ballot(1, 1, 7), view(1, 1));
@@ -63,8 +64,8 @@ class LoneStartTest {
 
     @Test
     void aStateWhoseLogKnowsOfNoViewIsDamage() {
-        Recovered found = Recovered.BLANK.withApplied(new Position(2, 17, 0));
-        assertEquals("the state is at " + found.applied() + ", but the log knows of no view", damage(found));
+        Recovered found = Recovered.BLANK.withApplied(AppliedSlots.at(new Position(2, 17, 0)));
+        assertEquals("the state is at " + found.applied().position() + ", but the log knows of no view", damage(found));
         Recovered staged = new Recovered(null, null, null, Kept.ALL, false, Order.NONE, null, List.of(view(2, 1)));
         assertTrue(damage(staged).contains("holds part of another server's log"));
     }

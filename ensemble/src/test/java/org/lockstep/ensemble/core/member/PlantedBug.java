@@ -25,8 +25,9 @@ public enum PlantedBug {
             .mapToLong(k -> active.table().secured(previous.rankOf(vote.from()), k)).toArray())""")),
     CLAIM_BEFORE_DATA(edit("steady/ActiveView", "sequencer.received(rank) >= table.lastDataIndex(rank)", "true")),
     ACCEPTED_IGNORED(
-            edit("election/ViewChoice", "if (accepted != null)", "if (false)"),
-            edit("election/Coordinator", "losesWrites || mayBeStuck", "losesWrites")),
+            edit("election/ViewChoice", "return new Proposal(accepted, List.of());", ""),
+            edit("election/ViewChoice", "return !accepted.equals(value);", ""),
+            edit("election/Coordinator", " || mayBeStuck", "")),
     PROMISE_NOT_STORED(edit("election/Acceptor", "store(record.promise(ballot, report));", "record = record.promise(ballot, report);")),
     /** A restarted member answers in the first round, although it has not stored what it promised there. */
     FIRST_ROUND_NOT_REFUSED(edit("election/AcceptorRules", "return mayHaveForgotten &&", "return false &&")),
@@ -124,7 +125,7 @@ public enum PlantedBug {
             edit("election/Acceptor", "accept.value().origin() == ViewRecord.Origin.RESTART_CUT", "false"),
             edit("election/Coordinator", "serverId != value().source().serverId()", "false")),
     /** A cut goes ahead although a member has returned with the writes that it drops. */
-    CUT_IGNORES_RETURN(edit("election/Coordinator", "choice.outdates(vote, value())", "false"),
+    CUT_IGNORES_RETURN(edit("election/ViewChoice", "|| previous == null) {", "|| true) {"),
             edit("election/Coordinator", "shouldJoinRestart(vote.from())", "false")),
     /** A member is demoted for a pause although the others pause just as much. */
     DEMOTIONS_ALWAYS_GAIN(edit("health/Baseline", "TIMEOUT_PER_HICCUP * hiccupNanos", "0")),
@@ -160,15 +161,15 @@ public enum PlantedBug {
     /** A restart believes an outdated disk, although a standby has applied more. */
     OUTDATED_DISK_BELIEVED(
             edit("election/RestartChoice", "reports.aheadOf(end)", "reports.aheadOf(end).limit(0)"),
-            edit("election/Joining", " || dropsOwnWrites(transfer.value())", "")),
+            edit("election/Joining", "|| mayOverwrite(value)", "|| true")),
     /** A standby that coordinates a restart chooses before its own promise is stored. */
     OWN_PROGRESS_NOT_AWAITED(
             edit("election/RestartChoice", "return awaitsOwnProgress()", "return false"),
-            edit("election/Joining", " || dropsOwnWrites(transfer.value())", "")),
+            edit("election/Joining", "|| mayOverwrite(value)", "|| true")),
     /** A restart that is being staged goes ahead, although a late promise proves the members' disks outdated. */
-    LATE_PROMISE_IGNORED(edit("election/Coordinator", "choice.disproves(vote, value())", "false")),
+    LATE_PROMISE_IGNORED(edit("election/ViewChoice", "|| previous == null) {", "|| true) {")),
     /** Without histories, a standby joins a restart that lacks what it has applied. */
-    STANDBY_JOINS_SHORTER_RESTART(edit("election/Joining", " || isAheadOfLogs(value, stable)", "")),
+    STANDBY_JOINS_SHORTER_RESTART(edit("election/Joining", "|| disk.livedBefore(value);", "|| true;")),
     /** The mark of an orderly stop is believed although the log ends before it. */
     MARK_OF_SHORTER_LOG_BELIEVED(
             edit("Recovered", "last.reaches(mark)", "true"),
@@ -178,7 +179,7 @@ public enum PlantedBug {
     /** In the simulated disk: a process marks a log as closed that an earlier one has written. */
     LATER_PROCESS_MARKS_LOG,
     /** A standby helps a restored disk to restart in a view that the standby has already followed. */
-    RESTART_BEHIND_STANDBY(edit("election/Joining", " || refusesOutdatedRestart(transfer.value())", "")),
+    RESTART_BEHIND_STANDBY(edit("election/Joining", " || refuses(transfer.value())", "")),
     /** In the simulated server: a read does not wait for what is secured and not applied. */
     READS_DO_NOT_WAIT,
     /** In the simulated disk. */

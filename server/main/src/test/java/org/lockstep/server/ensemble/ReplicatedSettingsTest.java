@@ -125,7 +125,7 @@ class ReplicatedSettingsTest {
             awaitMetric(ensemble, "fsync_policy", 0, ALL);
             assertFalse(Files.exists(ensemble.dataDir(1).resolve("lockstep-4")));
 
-            awaitLimit(ensemble, "1 of 7 (limited by the release or featureLevel of server 3)");
+            awaitLimit(ensemble, "1 of 8 (limited by the release or featureLevel of server 3)");
             awaitObserversSettings(ensemble);
 
             ensemble.with(1, "featureLevel", null)
@@ -138,11 +138,11 @@ class ReplicatedSettingsTest {
             assertEquals(0, create(ensemble, 2, "/a"));
             awaitEqualStates(ensemble);
             assertTrue(Files.exists(ensemble.dataDir(1).resolve("lockstep-4")));
-            awaitLimit(ensemble, "2 of 7 (limited by the release or featureLevel of server 4)");
-            assertFalse(Files.exists(ensemble.dataDir(1).resolve("lockstep-9")));
+            awaitLimit(ensemble, "2 of 8 (limited by the release or featureLevel of server 4)");
+            assertFalse(Files.exists(ensemble.dataDir(1).resolve("lockstep-10")));
 
             ensemble.with(4, "featureLevel", null).reload(4);
-            awaitMetric(ensemble, "feature_level", 7, 1, 2, 3, 4);
+            awaitMetric(ensemble, "feature_level", 8, 1, 2, 3, 4);
             for (int id = 1; id <= 4; id++) {
                 Path lmdb = ensemble.dataDir(id).resolve("lockstep-3/state.mdb");
                 ensemble.await("the state is migrated", () -> Files.notExists(lmdb));

@@ -3,11 +3,14 @@ package org.lockstep.replica.apply;
 import java.util.ArrayDeque;
 import java.util.function.IntConsumer;
 import java.util.function.ObjLongConsumer;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.disk.LostWrites;
+import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.Command;
 import org.lockstep.state.Turn;
@@ -28,6 +31,7 @@ public final class Applier implements AppliedRequest {
     private final Command command = new Command();
     private final Reply reply = new Reply();
     private Position applied;
+    private final AppliedSlots.Tracker slots;
     private final LostWrites lostWrites;
     private final Runnable lossesFound;
     private final ObjLongConsumer<Position> slotApplied;
@@ -42,17 +46,18 @@ public final class Applier implements AppliedRequest {
     private final ArrayDeque<Runnable> awaitingWhole = new ArrayDeque<>();
 
     /**
-     * @param applied where {@code state} stands in the order
+     * @param state as of its last checkpoint
      * @param lostWrites is told what a view that begins has forgotten
      * @param lossesFound runs when it was told something: that is to be kept
      * @param slotApplied told of each finished slot, with the clock reading that it carries
      * @param ownApplied told of each own request, before its turn: how many bytes it had
      * @param deadly is told what is being applied, and says what is left out
      */
-    public Applier(StateMachine state, Position applied, LostWrites lostWrites, Runnable lossesFound, ObjLongConsumer<Position> slotApplied,
+    public Applier(StateMachine state, LostWrites lostWrites, Runnable lossesFound, ObjLongConsumer<Position> slotApplied,
             IntConsumer ownApplied, DeadlyRequests deadly) {
         this.state = state;
-        this.applied = applied;
+        applied = Positions.ofMark(state.mark());
+        slots = new AppliedSlots.Tracker(Positions.slotsOf(state.mark()));
         this.lostWrites = lostWrites;
         this.lossesFound = lossesFound;
         this.slotApplied = slotApplied;
@@ -63,6 +68,15 @@ public final class Applier implements AppliedRequest {
     /** The place of the last slot applied; while one is being applied, its place. */
     public Position applied() {
         return applied;
+    }
+
+    public AppliedSlots appliedSlots() {
+        return StateViews.withEndOfView(state, slots.get());
+    }
+
+    /** The mark for a checkpoint of the state as it is now. */
+    public byte[] mark() {
+        return state.featureLevel() >= SharedSettings.LEVEL_APPLIED_SLOTS ? Positions.toMark(slots.get()) : Positions.toMark(applied);
     }
 
     /** A view begins; everything before it is applied. */
@@ -127,6 +141,7 @@ public final class Applier implements AppliedRequest {
             throw new IllegalStateException("slot " + slot.position() + " is out of order after " + applied);
         }
         applied = slot.position();
+        slots.add(applied);
         inSlot = true;
         ownSlot = own;
         ownPlaces = 0;

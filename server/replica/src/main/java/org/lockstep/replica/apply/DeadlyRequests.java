@@ -34,7 +34,7 @@ public final class DeadlyRequests {
     public static final String FILE = "applying";
 
     private static final int DEATHS_MAX = 2;
-    private static final int FILE_BYTES = 4096;
+    public static final int FILE_BYTES = 4096;
     private static final int PLACE_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
     /** Where in a place the request's number stands. */
     private static final int NUMBER = PLACE_BYTES - Integer.BYTES;
@@ -145,9 +145,14 @@ public final class DeadlyRequests {
             if (channel.size() < FILE_BYTES) {
                 channel.write(ByteBuffer.allocate(FILE_BYTES), 0); // a hole could find the disk full later, which ends a JVM
             }
-            return new DeadlyRequests(channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES), bootId.hashCode(),
-                    decode(record), decode(heldRecord), configured, alone);
+            return open(channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES), bootId, record, heldRecord, configured, alone);
         }
+    }
+
+    /** The same on {@code memory}, which has {@link #FILE_BYTES} and outlives the process. */
+    public static DeadlyRequests open(ByteBuffer memory, String bootId, byte[] record, byte[] heldRecord, List<Request> configured,
+            boolean alone) {
+        return new DeadlyRequests(memory, bootId.hashCode(), decode(record), decode(heldRecord), configured, alone);
     }
 
     /** One that forgets with the process. */

@@ -32,8 +32,7 @@ public final class OfflineReplay {
         this.state = state;
         this.poison = poison;
         this.store = store;
-        applier = new Applier(
-                state, Positions.ofMark(state.mark()), lostWrites, () -> {}, (at, millis) -> {}, bytes -> {}, poison);
+        applier = new Applier(state, lostWrites, () -> {}, (at, millis) -> {}, bytes -> {}, poison);
     }
 
     public void beginView(ViewRecord view) {

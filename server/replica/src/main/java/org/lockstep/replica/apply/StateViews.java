@@ -1,6 +1,7 @@
 package org.lockstep.replica.apply;
 
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.state.StateOptions;
@@ -16,6 +17,11 @@ public final class StateViews {
         SharedSettings settings = view.settings();
         state.useOptions(view.featureLevel(), settings == null ? null : optionsOf(settings));
         state.beginView(view.viewId(), view.rosterVersion());
+    }
+
+    /** The {@code slots} of this state, with whether it has begun a later view. Only its zxid shows that. */
+    public static AppliedSlots withEndOfView(StateMachine state, AppliedSlots slots) {
+        return slots.withEndsView(!state.isFollower() && state.lastZxid() >= state.baseOf(slots.viewId() + 1));
     }
 
     private static StateOptions optionsOf(SharedSettings settings) {

@@ -1,5 +1,6 @@
 package org.lockstep.replica.catchup;
 
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.BulkSender;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.MemberLog;
@@ -61,7 +62,7 @@ final class BaseSender extends PartPump {
 
     /** What follows; null when it cannot be had, or when the joiner has applied what this view forgets. */
     private LogRange read(MemberLog held, Position after) {
-        if (!transfer.value().mayFollow(after)) {
+        if (!transfer.value().mayFollow(AppliedSlots.at(after))) {
             return null;
         }
         long viewId = transfer.value().baseViewId();

@@ -1,5 +1,6 @@
 package org.lockstep.replica.catchup;
 
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
@@ -27,11 +28,11 @@ public final class LogFit {
      * What the core is told of this disk. A log that does not go on from where the state stands is no base for this server: one
      * of them was damaged, or is an older copy.
      *
-     * @param applied where the state stands
      * @param configuredLazy whether a restart may forget a tail, unless the installed view has a policy of its own
      * @return null when the log is the older one, and so has forgotten what it promised: it must not be used
      */
-    public static Recovered of(MemberLog log, Position applied, boolean configuredLazy) {
+    public static Recovered of(MemberLog log, AppliedSlots state, boolean configuredLazy) {
+        Position applied = state.position();
         Recovered found = log.recovered();
         SharedSettings settings = found.installed() == null ? null : found.installed().settings();
         boolean lazy = settings == null ? configuredLazy : settings.fsyncPolicy().isLazy();
@@ -39,12 +40,12 @@ public final class LogFit {
         if (found.damaged() || isEmpty) {
             return found;
         }
-        if (log.reachesBackTo(applied)) {
+        if (log.reachesBackTo(applied) && !lacksSlotsOf(state, found)) {
             return lazy && isBeyondMark(applied, found) ? upToState(log, applied, found) : found;
         }
         boolean copyFits = hasFollowed(log, applied);
         boolean isOlder = !copyFits && found.installed() != null && applied.viewId() > found.installed().viewId();
-        if (copyFits && endsBefore(applied, found)) {
+        if (copyFits && lacksSlotsOf(state, found)) {
             return found.withCopiedState(lazy);
         }
         return isOlder ? null : found.withoutBase(copyFits);
@@ -75,9 +76,8 @@ public final class LogFit {
         return found.withFlushedMark(order);
     }
 
-    /** Whether the log has the view in which the state stands, but not as far. */
-    private static boolean endsBefore(Position applied, Recovered found) {
-        return found.installed() != null && applied.viewId() == found.installed().viewId()
-                && !found.last().covers(applied.index(), applied.rank());
+    /** Whether the log has the view in which the state stands, but not all of its slots. */
+    private static boolean lacksSlotsOf(AppliedSlots state, Recovered found) {
+        return found.installed() != null && state.viewId() == found.installed().viewId() && !state.isWithin(state.viewId(), found.last());
     }
 }

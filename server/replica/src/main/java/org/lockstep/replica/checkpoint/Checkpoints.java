@@ -68,7 +68,7 @@ public final class Checkpoints {
         this.roomMade = roomMade;
         hasFixedInterval = options.checkpointMillis() != ReplicaOptions.CHECKPOINTS_AS_NEEDED;
         schedule = new CheckpointSchedule(loop::nanoTime, state, retention);
-        checkpointer = new Checkpointer(loop, state, store, this::trimLog, this::resume, fatal);
+        checkpointer = new Checkpointer(loop, state, applier::mark, store, this::trimLog, this::resume, fatal);
         backlog = new Backlog(state, store, checkpointer, flushes, options);
     }
 
@@ -175,6 +175,9 @@ public final class Checkpoints {
                 || applier.isInSlot()
                 || view == null && current.followed().isAhead()) {
             return; // at the next start the log would look older than the state
+        }
+        if (view == null && log.hasUnstoredView()) {
+            return; // after a crash, nothing would tell which history the state has followed
         }
         // Outside a view what is applied is stable: all members have it, and nobody relies on this log.
         Position applied = applier.applied();

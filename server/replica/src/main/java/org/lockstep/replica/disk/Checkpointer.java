@@ -3,6 +3,7 @@ package org.lockstep.replica.disk;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
@@ -18,6 +19,7 @@ import org.lockstep.state.machine.StateMachine;
 public final class Checkpointer {
     private final MainLoop loop;
     private final StateMachine state;
+    private final Supplier<byte[]> mark;
     private final CheckpointStore store;
     private final Consumer<Position> deleteBelow;
     private final Runnable done;
@@ -32,10 +34,11 @@ public final class Checkpointer {
     private Runnable next;
     private boolean ending;
 
-    public Checkpointer(MainLoop loop, StateMachine state, CheckpointStore store, Consumer<Position> deleteBelow,
+    public Checkpointer(MainLoop loop, StateMachine state, Supplier<byte[]> mark, CheckpointStore store, Consumer<Position> deleteBelow,
             Runnable done, FatalHandler fatal) {
         this.loop = loop;
         this.state = state;
+        this.mark = mark;
         this.store = store;
         this.deleteBelow = deleteBelow;
         this.done = done;
@@ -73,7 +76,7 @@ public final class Checkpointer {
         }
         currentBytes = bytesSinceLast;
         bytesSinceLast = 0;
-        current = state.freeze(Positions.toMark(applied));
+        current = state.freeze(mark.get());
         if (current == null) {
             currentBytes = 0;
             compactor.resume();
@@ -170,7 +173,7 @@ public final class Checkpointer {
      * With the log flushed to its end and the threads ended: writes what is left, so that the next start has nothing to apply.
      */
     public void writeLast(Position applied) {
-        Checkpoint last = current == null && !isPremature(applied) ? state.freeze(Positions.toMark(applied)) : null;
+        Checkpoint last = current == null && !isPremature(applied) ? state.freeze(mark.get()) : null;
         if (last != null) {
             store.write(last);
             state.checkpointDone(last);

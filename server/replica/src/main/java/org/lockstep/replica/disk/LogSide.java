@@ -51,6 +51,7 @@ public final class LogSide implements LogThread.Listener {
     private LogThread thread;
     private GroupCommit groupCommit;
     private int unstoredLosses;
+    private int unstoredViews;
     private long blockedAt = Long.MIN_VALUE;
     private volatile ExecutorService reopening;
 
@@ -168,7 +169,21 @@ public final class LogSide implements LogThread.Listener {
             takeAllHeldBack();
         }
         stopGathering();
+        unstoredViews += countStores(effects);
         thread.add(effects);
+    }
+
+    /** Whether a view that this server has learned, or its vote on one, may not be on disk yet. */
+    public boolean hasUnstoredView() {
+        return unstoredViews > 0;
+    }
+
+    private static int countStores(List<Effect> effects) {
+        int count = 0;
+        for (int i = 0; i < effects.size(); i++) {
+            count += effects.get(i) instanceof Effect.Store ? 1 : 0;
+        }
+        return count;
     }
 
     /** Hands the slots that wait for a {@link GroupCommit} to the log thread now. */
@@ -274,6 +289,7 @@ public final class LogSide implements LogThread.Listener {
         }
         try {
             groupCommit.onDone(taken);
+            unstoredViews -= countStores(taken);
             listener.onLogDone(taken);
         } catch (Throwable e) {
             fatal.onFatal("the main loop failed", e);

@@ -1,9 +1,15 @@
 package org.lockstep.replica.disk;
 
 import java.nio.ByteBuffer;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.Trim;
 
-/** Turns a log position into the mark that a checkpoint carries, and back. */
+/**
+ * Turns a log position into the mark that a checkpoint carries, and back. From feature level 8 on, the last index of each sender follows,
+ * if more than one has a slot.
+ */
 public final class Positions {
     private static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
 
@@ -13,15 +19,32 @@ public final class Positions {
         return ByteBuffer.allocate(BYTES).putLong(position.viewId()).putLong(position.index()).putInt(position.rank()).array();
     }
 
+    public static byte[] toMark(AppliedSlots slots) {
+        long[] indexes = slots.equals(slots.lastSlotOnly()) ? new long[0] : slots.last().toArray();
+        ByteBuffer out = ByteBuffer.allocate(BYTES + indexes.length * Long.BYTES).put(toMark(slots.position()));
+        out.asLongBuffer().put(indexes);
+        return out.array();
+    }
+
     /** The position that {@code mark} stands for; {@link Position#START} for null. */
     public static Position ofMark(byte[] mark) {
         if (mark == null) {
             return Position.START;
         }
-        if (mark.length != BYTES) {
-            throw new IllegalStateException("the state's position record has " + mark.length + " bytes instead of " + BYTES);
+        if (mark.length < BYTES || mark.length > BYTES + Roster.VOTERS_MAX * Long.BYTES || (mark.length - BYTES) % Long.BYTES != 0) {
+            throw new IllegalStateException("the state's position record has an invalid length of " + mark.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(mark);
         return new Position(in.getLong(), in.getLong(), in.getInt());
+    }
+
+    /** The slots of a state with this mark, which may be null. A mark does not say whether the state has ended its view. */
+    public static AppliedSlots slotsOf(byte[] mark) {
+        Position position = ofMark(mark);
+        long[] indexes = new long[mark == null ? 0 : (mark.length - BYTES) / Long.BYTES];
+        if (indexes.length > 0) {
+            ByteBuffer.wrap(mark).position(BYTES).asLongBuffer().get(indexes);
+        }
+        return AppliedSlots.at(position).union(new AppliedSlots(position.viewId(), Trim.of(indexes), false));
     }
 }

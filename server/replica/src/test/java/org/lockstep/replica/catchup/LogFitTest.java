@@ -9,6 +9,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.MemberLog;
@@ -49,7 +50,7 @@ class LogFitTest {
 
     @Test
     void aStateWithinWhatIsKnownToBeWholeFits() {
-        Recovered fitted = LogFit.of(log(true, null), at(7), true);
+        Recovered fitted = LogFit.of(log(true, null), AppliedSlots.at(at(7)), true);
         assertFalse(fitted.damaged());
         assertNull(flushed);
     }
@@ -57,7 +58,7 @@ class LogFitTest {
     /** Else the order could end before a state that this server has, and servers would copy each other's for ever. */
     @Test
     void theMarkMovesOnToACopiedStateThatTheLogReaches() {
-        Recovered fitted = LogFit.of(log(true, null), at(9), true);
+        Recovered fitted = LogFit.of(log(true, null), AppliedSlots.at(at(9)), true);
         assertFalse(fitted.damaged());
         assertEquals(Order.of(9, 0), fitted.flushedMark());
         assertEquals(at(9), flushed);
@@ -65,20 +66,20 @@ class LogFitTest {
 
     @Test
     void aLogThatEndsBeforeACopiedStateIsNoBaseUnderTheLazyPolicies() {
-        assertTrue(LogFit.of(log(true, null), at(12), true).damaged());
-        assertTrue(LogFit.of(log(false, at(11)), at(12), true).damaged());
+        assertTrue(LogFit.of(log(true, null), AppliedSlots.at(at(12)), true).damaged());
+        assertTrue(LogFit.of(log(false, at(11)), AppliedSlots.at(at(12)), true).damaged());
     }
 
     /** Two servers could not go on without a third. */
     @Test
     void underDurableItStillVouchesForWhatItHas() {
-        Recovered fitted = LogFit.of(log(false, at(11)), at(12), false);
+        Recovered fitted = LogFit.of(log(false, at(11)), AppliedSlots.at(at(12)), false);
         assertFalse(fitted.damaged());
         assertEquals(Kept.FLUSHED, fitted.kept());
     }
 
     @Test
     void aLogOlderThanItsStateIsNotUsed() {
-        assertNull(LogFit.of(log(false, null), new Position(VIEW + 1, 3, 0), true));
+        assertNull(LogFit.of(log(false, null), AppliedSlots.at(new Position(VIEW + 1, 3, 0)), true));
     }
 }
