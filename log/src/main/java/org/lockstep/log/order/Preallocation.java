@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.lockstep.files.FreeBytes;
+import org.lockstep.files.GuardedFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +34,7 @@ final class Preallocation implements AutoCloseable {
     Preallocation(Path file, int stepBytes) throws IOException {
         this.file = file;
         this.stepBytes = stepBytes;
-        this.channel = FileChannel.open(file, StandardOpenOption.WRITE);
+        this.channel = GuardedFiles.open(file, StandardOpenOption.WRITE);
         this.zeros = ByteBuffer.allocateDirect(Math.min(WRITE_BYTES, Math.max(stepBytes, 1)));
         this.endBytes = channel.size();
     }

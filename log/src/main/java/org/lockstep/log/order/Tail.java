@@ -17,6 +17,7 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.files.Damage;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DurableFiles;
+import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.LmdbEnv;
 import org.lockstep.files.MetaPages;
 import org.lockstep.files.StorageOptions;
@@ -132,8 +133,8 @@ public final class Tail implements AutoCloseable {
 
     /** Deletes what the files hold, unseen. */
     static void discard(DataFiles directory) throws IOException {
-        Files.deleteIfExists(directory.tailFile(0));
-        Files.deleteIfExists(directory.tailFile(1));
+        GuardedFiles.deleteIfExists(directory.tailFile(0));
+        GuardedFiles.deleteIfExists(directory.tailFile(1));
     }
 
     /**
@@ -252,7 +253,7 @@ public final class Tail implements AutoCloseable {
     void endWritten() throws IOException {
         // If it came back, a reboot would discard fsynced writes. Another program may have deleted it, and not durably.
         boolean wasInUse = directory.heldFiles().release(directory.tailBootFile());
-        if (Files.deleteIfExists(directory.tailBootFile()) || wasInUse) {
+        if (GuardedFiles.deleteIfExists(directory.tailBootFile()) || wasInUse) {
             DurableFiles.syncDirectory(directory.logPath());
         }
     }

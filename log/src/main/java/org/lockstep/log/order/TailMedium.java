@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.lockstep.files.FileCreation;
 import org.lockstep.files.FreeBytes;
+import org.lockstep.files.GuardedFiles;
 
 /** What the log's tail runs on: handed in, so that a simulator can hand in files that fail and a thread of its own. */
 public interface TailMedium {
@@ -14,7 +16,8 @@ public interface TailMedium {
     TailMedium MACHINE = new TailMedium() {
         @Override
         public FileChannel open(Path file) throws IOException {
-            return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            return FileCreation.retry(file,
+                    () -> GuardedFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
         }
 
         @Override

@@ -15,6 +15,7 @@ import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DirectoryLock;
 import org.lockstep.files.DurableFiles;
 import org.lockstep.files.FeatureLevelMark;
+import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.IoBudget;
 import org.lockstep.files.MetaPages;
 import org.lockstep.files.SetAside;
@@ -44,6 +45,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     private final DirectoryLock lock;
+    private final Runnable release;
     private final Path held;
     private final Path directory;
     private final Path logDirectory;
@@ -55,8 +57,9 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     /** Until the first {@link #markFeatureLevel}, a new directory may have no state. */
     private volatile boolean levelKnown;
 
-    private DataDirectory(DirectoryLock lock, String bootId) {
+    private DataDirectory(DirectoryLock lock, String bootId, Runnable release) {
         this.lock = lock;
+        this.release = release;
         this.held = lock.dataDir();
         this.directory = held.resolve(DirectoryFormat.NAME);
         this.logDirectory = lock.dataLogDir().resolve(DirectoryFormat.NAME);
@@ -114,14 +117,23 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     }
 
     private static DataDirectory open(Path dataDir, Path dataLogDir, StorageOptions options, String bootId, boolean member) {
+        DirectoryLock lock = lock(dataDir, dataLogDir);
+        return open(lock, options, bootId, member, lock::close);
+    }
+
+    static DirectoryLock lock(Path dataDir, Path dataLogDir) {
         MissingVolume.refuse(dataDir, dataLogDir); // before the locks, which cannot be taken in a read-only mount point
-        DirectoryLock lock = new DirectoryLock(dataDir, dataLogDir);
+        return new DirectoryLock(dataDir, dataLogDir);
+    }
+
+    /** @param release runs when the directory is closed, or cannot be opened */
+    static DataDirectory open(DirectoryLock lock, StorageOptions options, String bootId, boolean member, Runnable release) {
         try {
-            DataDirectory opened = new DataDirectory(lock, bootId);
+            DataDirectory opened = new DataDirectory(lock, bootId, release);
             opened.prepare(options, member);
             return opened;
         } catch (RuntimeException e) {
-            lock.close();
+            release.run();
             throw e;
         }
     }
@@ -129,6 +141,8 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     private void prepare(StorageOptions options, boolean member) {
         DirectoryReplacement.refuseUnfinished(held);
         DirectoryFormat.refuseOthers(held);
+        MixedData.refuse(directory);
+        MixedData.refuse(logDirectory);
         try {
             prepareFiles(options);
             if (member && Files.exists(directory.resolve(FORGETFUL_MARK))) {
@@ -180,7 +194,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
             Path folder = SetAside.move(held, SetAside.DAMAGED, StateFiles.list(this).toArray(new Path[0]));
             DurableFiles.syncDirectory(directory);
             StateFiles.createBlank(this);
-            Files.deleteIfExists(directory.resolve(CONDEMNED_MARK));
+            GuardedFiles.deleteIfExists(directory.resolve(CONDEMNED_MARK));
             DurableFiles.syncDirectory(directory);
             LOG.error("{} is damaged and was moved to {}; this server will copy the state of another server: {}", damaged, folder,
                     Damage.reason(why));
@@ -267,7 +281,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         for (int i = 2; Files.exists(to); i++) {
             to = from.resolveSibling(name + "-" + i);
         }
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        GuardedFiles.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(to.getParent());
         return to;
     }
@@ -322,7 +336,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     }
 
     /** The kernel's boot id; tests that play a reboot set the system property instead. */
-    private static String systemBootId() {
+    static String systemBootId() {
         String injected = System.getProperty(BOOT_ID_PROPERTY);
         if (injected != null) {
             return injected;
@@ -399,6 +413,6 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
 
     @Override
     public void close() {
-        lock.close();
+        release.run();
     }
 }

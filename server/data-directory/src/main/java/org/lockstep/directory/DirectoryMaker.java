@@ -8,6 +8,7 @@ import org.lockstep.files.DataFiles;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DurableFiles;
 import org.lockstep.files.FeatureLevelMark;
+import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.SetAside;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.log.order.DiskLog;
@@ -55,7 +56,7 @@ final class DirectoryMaker {
         Path draft = held.resolve(DirectoryFormat.NAME + ".new");
         discardUnusedLog(draft);
         DirectoryFormat.deleteDraft(draft);
-        Files.createDirectory(draft);
+        GuardedFiles.run(draft, () -> Files.createDirectory(draft));
         String id = founding.diskId().toString();
         DirectoryFormat.write(draft, id);
         if (hasOwnLogDirectory()) {
@@ -76,7 +77,7 @@ final class DirectoryMaker {
         }
         FeatureLevelMark.remove(held);
         FeatureLevelMark.write(held, founding.featureLevel());
-        Files.move(draft, directory, StandardCopyOption.ATOMIC_MOVE);
+        GuardedFiles.move(draft, directory, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(held);
         LOG.info("Formatted {} (disk {})", directory, id);
     }
@@ -96,7 +97,7 @@ final class DirectoryMaker {
         Files.createDirectory(draft);
         DirectoryFormat.write(draft, founding.diskId().toString());
         fillLog(draft, founding);
-        Files.move(draft, logHeld.resolve(DirectoryFormat.NAME), StandardCopyOption.ATOMIC_MOVE);
+        GuardedFiles.move(draft, logHeld.resolve(DirectoryFormat.NAME), StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(logHeld);
     }
 

@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DirectoryLock;
 import org.lockstep.files.DurableFiles;
+import org.lockstep.files.GuardedFiles;
 
 /**
  * The small files in a data directory that say whose it is. They can be read while the server runs. Releases that do
@@ -46,7 +47,7 @@ public final class DirectoryOwner {
     }
 
     public void clearServerId() throws IOException {
-        Files.deleteIfExists(serverIdFile);
+        GuardedFiles.deleteIfExists(serverIdFile);
     }
 
     /** Whether the server joined an ensemble while its zoo.cfg listed no other server. */

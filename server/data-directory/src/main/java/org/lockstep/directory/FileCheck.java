@@ -83,6 +83,7 @@ public final class FileCheck {
 
     /** The server is about to close its files. */
     public void end() {
+        heldFiles.ownFiles().check();
         restorer.endServing();
     }
 
@@ -91,6 +92,9 @@ public final class FileCheck {
      * It must not while any file cannot be restored, because closing would lose that one.
      */
     public boolean run() {
+        if (heldFiles.ownFiles().check() != null) {
+            return false;
+        }
         restorer.recheck(() -> {
             directories.forEach(this::visit);
             for (Path file : disposableFiles.stream().filter(Files::notExists).toList()) {

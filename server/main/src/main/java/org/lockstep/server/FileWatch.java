@@ -4,11 +4,14 @@ import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.directory.FileCheck;
+import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.FileRestorer;
+import org.lockstep.files.OwnFiles;
 import org.lockstep.metrics.Meters;
 import org.lockstep.server.admin.MissingFiles;
 import org.lockstep.store.StateStore;
@@ -20,14 +23,18 @@ import org.slf4j.LoggerFactory;
 final class FileWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long CONFIRMATION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final FileCheck check;
     private final FileRestorer restorer;
     private final RecentDeletions deletions;
+    private final OwnFiles ownFiles;
     private final Runnable reopen;
+    private final Consumer<Throwable> fail;
     private final Thread thread = new Thread(this::watch, "lockstep-files");
     private final @Nullable Path myIdFile;
     private volatile boolean lacksMyId;
+    private boolean wantsReopening;
     private boolean closed;
 
     /** Counts deleted files, until an hour has passed without any. It outlives the reopenings of a node. */
@@ -54,6 +61,7 @@ final class FileWatch implements AutoCloseable {
      *
      * @param myIdFile null if the next start does not need it
      * @param reopen closes the node in an orderly way and opens it again; must return at once
+     * @param fail stops the server; must return at once
      */
     FileWatch(
             DataFiles data,
@@ -61,11 +69,14 @@ final class FileWatch implements AutoCloseable {
             @Nullable Path myIdFile,
             RecentDeletions deletions,
             Runnable reopen,
+            Consumer<Throwable> fail,
             MetricRegistry metrics) {
         this.check = new FileCheck(data, store::restoreDeletedTables, store::diskSpace);
         this.restorer = data.heldFiles().restorer();
         this.deletions = deletions;
+        this.ownFiles = data.heldFiles().ownFiles();
         this.reopen = reopen;
+        this.fail = fail;
         this.myIdFile = myIdFile;
         check.begin();
         checkMyId();
@@ -79,7 +90,7 @@ final class FileWatch implements AutoCloseable {
 
     private void watch() {
         do {
-            LockSupport.parkNanos(INTERVAL_NANOS);
+            LockSupport.parkNanos(wantsReopening ? CONFIRMATION_NANOS : INTERVAL_NANOS);
         } while (checkOnce());
     }
 
@@ -88,15 +99,25 @@ final class FileWatch implements AutoCloseable {
             return false;
         }
         checkMyId();
+        wantsReopening = false;
         try {
-            if (check.run()) {
-                LOG.warn("This server is disconnecting its clients and reopening its data, to restore deleted files");
-                reopen.run();
-            }
+            wantsReopening = check.run();
         } catch (RuntimeException | InternalError e) { // the latter is a failed read from a memory map
             LOG.warn("Cannot check whether files were deleted", e);
         }
-        deletions.add(restorer.takeDeletedCount());
+        String replacement = ownFiles.replacement();
+        if (replacement != null) {
+            fail.accept(new DataDirectoryException(DataDirectoryException.Kind.UNUSABLE, replacement));
+            return false;
+        }
+        int newlyDeleted = restorer.takeDeletedCount();
+        deletions.add(newlyDeleted);
+        // While a job is still deleting, the server can serve from its open files, but could not open them again.
+        if (wantsReopening && newlyDeleted == 0) {
+            wantsReopening = false;
+            LOG.warn("This server is disconnecting its clients and reopening its data, to restore deleted files");
+            reopen.run();
+        }
         return true;
     }
 

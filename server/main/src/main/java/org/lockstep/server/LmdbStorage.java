@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.directory.ExpectedEnsemble;
+import org.lockstep.directory.ServerDirectories;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
@@ -42,23 +43,27 @@ final class LmdbStorage implements Storage {
     private final ServerConfig config;
     private final MetricRegistry metrics;
     private final Closer closer;
+    private final ServerDirectories directories;
     private final DataDirectory directory;
     private @Nullable ReceivedState imported;
     private volatile @Nullable LmdbStoredState state;
     private volatile boolean discardsState;
 
     /** @param hasPeers whether damaged files may be quarantined */
-    LmdbStorage(Supplier<ServerConfig> liveConfig, boolean hasPeers, MetricRegistry metrics, Closer closer) {
+    LmdbStorage(
+            Supplier<ServerConfig> liveConfig,
+            DataCustody custody,
+            boolean hasPeers,
+            MetricRegistry metrics,
+            Closer closer) {
         this.liveConfig = liveConfig;
         this.config = liveConfig.get();
         this.metrics = metrics;
         this.closer = closer;
         new ReserveFile(config.dataDir()).releaseIfNeeded();
         new ReserveFile(config.dataLogDir()).releaseIfNeeded();
-        directory = closer.add(
-                hasPeers
-                        ? DataDirectory.openMember(config.dataDir(), config.dataLogDir(), OPTIONS)
-                        : DataDirectory.open(config.dataDir(), config.dataLogDir(), OPTIONS));
+        directories = custody.take(config);
+        directory = closer.add(directories.open(OPTIONS, hasPeers));
         closer.add(this::afterStateClosed);
     }
 
@@ -222,6 +227,7 @@ final class LmdbStorage implements Storage {
 
     @Override
     public DeadlyRequests openDeadlyRequests(MemberLog log, boolean alone) {
+        directories.opened(); // this is the last step of an opening that reads the directory
         Path file = directory.path().resolve(DeadlyRequests.FILE);
         List<DeadlyRequests.Request> leftOut = config.leaveOutRequests().stream()
                 .map(DeadlyRequests.Request::parse)

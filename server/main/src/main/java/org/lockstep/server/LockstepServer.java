@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,13 +49,40 @@ public final class LockstepServer implements AutoCloseable {
 
     private final ServerHost host;
     private final Node node;
+    private final AtomicBoolean isGivingWay = new AtomicBoolean();
+    private volatile boolean isStopRequested;
     private long startMillis;
     /** What has stopped an embedded server, or null. */
     private volatile Throwable stoppedBy;
 
     private LockstepServer(ServerConfig config, FatalHandler fatal, InheritedListeners listeners) {
-        host = new ServerHost(config, fatal, listeners, this);
+        host = new ServerHost(config, (what, cause) -> fail(what, cause, fatal), listeners, this);
         node = new Node(host);
+    }
+
+    /** If other data has taken the place of the server's, that is the failure, whichever thread has run into it. */
+    private void fail(String what, Throwable cause, FatalHandler fatal) {
+        if (!host.custody().isReplaced(cause)) {
+            fatal.onFatal(what, cause);
+        } else if (isGivingWay.compareAndSet(false, true)) {
+            stoppedBy = host.custody().replacement();
+            new Thread(() -> giveWay(fatal), "lockstep-replaced").start();
+        }
+    }
+
+    private void giveWay(FatalHandler fatal) {
+        try {
+            host.custody().markLeftovers();
+            synchronized (this) {
+                node.close(false);
+            }
+            host.custody().awaitEndOfCopy();
+            closeNow();
+        } finally {
+            if (!isStopRequested) {
+                fatal.onFatal("the data was replaced", stoppedBy);
+            }
+        }
     }
 
     /** Starts an embedded server; when its storage fails it logs why and stops serving, so that clients go elsewhere. */
@@ -95,8 +123,9 @@ public final class LockstepServer implements AutoCloseable {
             server.open();
             return server;
         } catch (RuntimeException e) {
+            RuntimeException failure = server.host.custody().isReplaced(e) ? server.host.custody().replacement() : e;
             server.close();
-            throw Failures.atStart(e, config);
+            throw Failures.atStart(failure, config);
         }
     }
 
@@ -257,8 +286,15 @@ public final class LockstepServer implements AutoCloseable {
 
     /** Leaves the view, answers the requests in flight, puts everything on disk and releases the data directory. Sessions stay. */
     @Override
-    public synchronized void close() {
-        node.close(stoppedBy == null);
-        host.close();
+    public void close() {
+        isStopRequested = true;
+        host.custody().stopWaiting();
+        closeNow();
+    }
+
+    private synchronized void closeNow() {
+        try (host) {
+            node.close(stoppedBy == null);
+        }
     }
 }

@@ -42,6 +42,7 @@ final class ServerHost implements Host, AutoCloseable {
     private final EnsembleConfig configured;
     private final Object configLock = new Object();
     private final ConfigDirectory files;
+    private final DataCustody custody = new DataCustody();
     private final MetricRegistry metrics = new MetricRegistry();
     private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
     private final long startNanos = System.nanoTime();
@@ -68,6 +69,10 @@ final class ServerHost implements Host, AutoCloseable {
 
     ServerConfig config() {
         return config;
+    }
+
+    DataCustody custody() {
+        return custody;
     }
 
     MetricRegistry metrics() {
@@ -192,7 +197,18 @@ final class ServerHost implements Host, AutoCloseable {
     }
 
     @Override
+    public void beforeReopening() {
+        custody.beginReopening();
+    }
+
+    @Override
+    public boolean hasFilesToRestore() {
+        return custody.hasFilesToRestore();
+    }
+
+    @Override
     public Platform open(Closer closer) {
+        custody.restoreFiles();
         metrics.removeMatching(MetricFilter.ALL);
         CertificateMetrics.register(metrics, this::certificatesInUse);
         try {
@@ -245,6 +261,8 @@ final class ServerHost implements Host, AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        files.close();
+        try (custody) {
+            files.close();
+        }
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,9 @@ final class ServerPlatform implements Platform {
                     null);
         }
         credentials = new Credentials(config, host::ask, closer);
-        ZooKeeperTakeover.run(config, isFirstOpening);
+        if (isFirstOpening) {
+            ZooKeeperTakeover.run(config);
+        }
         main = closer.add(new MainThread(config, this::loopFailed));
     }
 
@@ -143,7 +146,7 @@ final class ServerPlatform implements Platform {
 
     @Override
     public Storage openStorage(boolean hasPeers) {
-        LmdbStorage opened = new LmdbStorage(host::config, hasPeers, metrics(), closer);
+        LmdbStorage opened = new LmdbStorage(host::config, host.custody(), hasPeers, metrics(), closer);
         storage = opened;
         return opened;
     }
@@ -202,7 +205,9 @@ final class ServerPlatform implements Platform {
         if (isFirstOpening) {
             new LeftoverZooKeeperFiles(config).rememberAndWarn();
         }
-        closer.add(new FileWatch(storage().directory(), state.store(), myIdFile, deletions, reopen, metrics()));
+        Consumer<Throwable> fail =
+                cause -> main.loop().execute(() -> service.replica().fail("the data was replaced", cause));
+        closer.add(new FileWatch(storage().directory(), state.store(), myIdFile, deletions, reopen, fail, metrics()));
     }
 
     /** Null if the next start does not need the file. The image's entrypoint writes it from ZOO_MY_ID. */

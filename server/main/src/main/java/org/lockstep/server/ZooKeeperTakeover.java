@@ -39,15 +39,8 @@ final class ZooKeeperTakeover {
         this.dataLogDir = config.dataLogDir();
     }
 
-    /**
-     * Makes the data directory of what ZooKeeper has left, if there is none and there is something.
-     *
-     * @param isFirstOpening false if a running member reopens its data, which a change to version-2 must not prevent
-     */
-    static void run(ServerConfig config, boolean isFirstOpening) throws StartException {
-        if (!isFirstOpening && DataDirectory.exists(config.dataDir())) {
-            return;
-        }
+    /** Makes the data directory of what ZooKeeper has left, if there is none and there is something. */
+    static void run(ServerConfig config) throws StartException {
         try {
             if (ZooKeeperData.isIn(config.dataDir(), config.dataLogDir())) {
                 // After a takeover, ZooKeeper's files in one directory alone would look damaged, or be imported again.

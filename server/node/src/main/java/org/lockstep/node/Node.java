@@ -54,11 +54,30 @@ public final class Node {
 
     private void openRepaired(CarryOver carried) {
         try {
-            open(carried);
+            openWithAllFiles(carried);
         } catch (CondemnedException e) {
-            closeOpening(false);
-            open(carried);
+            closeForReopening(false);
+            openWithAllFiles(carried);
         }
+    }
+
+    private void openWithAllFiles(CarryOver carried) {
+        while (true) {
+            try {
+                open(carried);
+                return;
+            } catch (RuntimeException e) {
+                if (!host.hasFilesToRestore()) {
+                    throw e;
+                }
+                closeForReopening(false);
+            }
+        }
+    }
+
+    private void closeForReopening(boolean planned) {
+        host.beforeReopening();
+        closeOpening(planned);
     }
 
     private void open(CarryOver carried) {
@@ -68,8 +87,8 @@ public final class Node {
         NodeOptions options = host.options();
         Storage storage = opened.openStorage(ServerMembership.hasPeers(ensemble, options.configured(), opened.owner()));
         if (outvoted) {
-            outvoted = false;
             storage.replaceHistory();
+            outvoted = false;
             ensembleChanged(options.configured());
         }
         PeerNetwork network = opened.openNetwork();
@@ -119,7 +138,7 @@ public final class Node {
 
     private void reopen(CarryOver carried, boolean planned) {
         if (!closed) {
-            closeOpening(planned);
+            closeForReopening(planned);
             reopenCount++;
             openRepaired(carried);
         }

@@ -26,6 +26,7 @@ public final class Damage {
 
     /** For what other servers of an ensemble can make good: the order of slots. */
     public static LogDamagedException ofLog(Path file, String what) {
+        GuardedFiles.requireNoneMissing(file); // a member would give up its slots for a file that is about to come back
         return new LogDamagedException(text(file, what));
     }
 }

@@ -100,7 +100,7 @@ public final class DirectoryFormat {
         }
         try (DirectoryStream<Path> files = Files.newDirectoryStream(draft)) {
             for (Path file : files) {
-                Files.delete(file);
+                GuardedFiles.deleteIfExists(file);
             }
         }
         Files.delete(draft);

@@ -40,13 +40,33 @@ public final class DirectoryLock implements AutoCloseable {
             this.dataDir = take("dataDir", dataDir);
             this.dataLogDir = take("dataLogDir", dataLogDir);
             heldFiles = new HeldFiles(List.of(this.dataDir, this.dataLogDir));
-            restoreLog("dataDir", this.dataDir, heldFiles);
-            restoreLog("dataLogDir", this.dataLogDir, heldFiles);
+            restoreLog();
             LOCKS.put(this.dataDir, this);
         } catch (RuntimeException e) {
             close();
             throw e;
         }
+    }
+
+    /** Gives a deleted log its name back, if it still has its second one. The log must be closed. */
+    public void restoreLog() {
+        restoreLog("dataDir", dataDir, heldFiles);
+        restoreLog("dataLogDir", dataLogDir, heldFiles);
+    }
+
+    /** Throws if dataDir or dataLogDir is gone, or is another directory than the one that was locked. */
+    public void requireSameDirectories() {
+        for (Path directory : List.of(dataDir, dataLogDir)) {
+            try {
+                heldFiles.ownFiles().requireOwnRoot(directory);
+            } catch (IOException e) {
+                throw LmdbEnv.failed(directory, "reopen", e);
+            }
+        }
+    }
+
+    public HeldFiles heldFiles() {
+        return heldFiles;
     }
 
     private static void restoreLog(String key, Path directory, HeldFiles files) {
@@ -183,6 +203,9 @@ public final class DirectoryLock implements AutoCloseable {
                 heldFiles.restoreAndRelease(file -> true);
             }
         } finally {
+            if (heldFiles != null) {
+                heldFiles.ownFiles().close();
+            }
             channels.forEach((directory, channel) -> release(channel, directory));
             HELD.removeAll(channels.keySet());
             channels.clear();

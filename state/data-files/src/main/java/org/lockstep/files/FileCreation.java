@@ -5,20 +5,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 
-/** Creates a file of the state even if another program deletes its draft or its directory meanwhile. */
+/** Creates a file even if another program deletes its draft or its directory meanwhile. */
 @NullMarked
 public final class FileCreation {
-    private static final int MAX_ATTEMPTS = 3;
-
-    /** Creates the file, and can be repeated. */
-    public interface Attempt<T> {
-        T run() throws IOException;
-    }
+    /** A job that deletes in a loop can win many times in a row on a slow disk. */
+    private static final int MAX_ATTEMPTS = 1000;
 
     private FileCreation() {}
 
     /** A failure would stop the server, whose process may have the only copy of the other deleted files. */
-    public static <T> T retry(Path file, Attempt<T> attempt) throws IOException {
+    public static <T> T retry(Path file, GuardedFiles.Operation<T> attempt) throws IOException {
         for (int attempts = 1; ; attempts++) {
             try {
                 return attempt.run();

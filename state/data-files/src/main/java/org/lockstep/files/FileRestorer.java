@@ -1,18 +1,15 @@
 package org.lockstep.files;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -39,9 +36,7 @@ public final class FileRestorer {
     /** What large copies leave free beside a server that has no reserve, because a full disk would stop it. */
     private static final long MIN_KEPT_BYTES = 16 << 20;
 
-    /** The identities of dataDir and dataLogDir. */
-    private final Map<Path, Optional<Object>> roots = new HashMap<>();
-
+    private final OwnFiles ownFiles;
     private final Object copyLock = new Object();
     private final Object directoryLock = new Object();
     private final Set<Path> missing = new ConcurrentSkipListSet<>();
@@ -66,22 +61,13 @@ public final class FileRestorer {
         void run() throws IOException;
     }
 
-    FileRestorer(List<Path> directories) {
-        directories.forEach(directory -> roots.put(directory, identityOf(directory)));
-    }
-
-    private static Optional<Object> identityOf(Path directory) {
-        try {
-            return Optional.ofNullable(
-                    Files.readAttributes(directory, BasicFileAttributes.class).fileKey());
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+    FileRestorer(OwnFiles ownFiles) {
+        this.ownFiles = ownFiles;
     }
 
     /** Deletes what a crash during a copy has left in {@code directory}. */
     public static void removeDraft(Path directory) throws IOException {
-        Files.deleteIfExists(directory.resolve(DRAFT));
+        GuardedFiles.deleteIfExists(directory.resolve(DRAFT));
     }
 
     /**
@@ -95,9 +81,11 @@ public final class FileRestorer {
         budget = space;
     }
 
-    /** The server stops. A directory that is gone by now stays so, because a script may be resetting the server. */
+    /** Unless the server reopens, a directory that is gone by now stays so, because a script may be resetting it. */
     public void endServing() {
-        recreatedDirectories = List.of();
+        if (!ownFiles.isReopening()) {
+            recreatedDirectories = List.of();
+        }
     }
 
     /** Creates the deleted directories again. It covers all, because a state without its log would not start. */
@@ -106,7 +94,7 @@ public final class FileRestorer {
             for (Path directory : recreatedDirectories) {
                 if (Files.notExists(directory)) {
                     restore(directory, () -> {
-                        Files.createDirectory(directory);
+                        GuardedFiles.run(directory, () -> Files.createDirectory(directory));
                         DurableFiles.syncDirectory(directory.resolveSibling(""));
                     });
                 }
@@ -148,12 +136,26 @@ public final class FileRestorer {
                 file, content.length, (at, into, length) -> System.arraycopy(content, (int) at, into, 0, length));
     }
 
+    /** Restores {@code file} from an open descriptor, which nobody may write to any more. */
+    public void restore(Path file, FileChannel source) {
+        restore(
+                file,
+                () -> copy(file, source.size(), (offset, into, length) -> {
+                    ByteBuffer buffer = ByteBuffer.wrap(into, 0, length);
+                    while (buffer.hasRemaining()) {
+                        if (source.read(buffer, offset + buffer.position()) < 0) {
+                            throw new EOFException("it was truncated");
+                        }
+                    }
+                }));
+    }
+
     /** Records {@code file} as missing, and the failure of {@code step} as the reason why it stays so. */
     boolean attempt(Path file, Step step) {
         noteMissing(file);
         boolean interrupted = Thread.interrupted(); // it would close the channels
         try {
-            requireSameRoot(file);
+            ownFiles.requireOwnRoot(file);
             step.run();
             noteSuccess(file);
             return true;
@@ -163,15 +165,6 @@ public final class FileRestorer {
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
-            }
-        }
-    }
-
-    /** Nothing may be written to the mount point of a volume that is gone. */
-    private void requireSameRoot(Path file) throws IOException {
-        for (Map.Entry<Path, Optional<Object>> root : roots.entrySet()) {
-            if (file.startsWith(root.getKey()) && !identityOf(root.getKey()).equals(root.getValue())) {
-                throw new IOException(root.getKey() + " is no longer the directory that this server has opened");
             }
         }
     }
@@ -205,18 +198,21 @@ public final class FileRestorer {
         synchronized (copyLock) {
             requireFreeBytes(file, bytes + DiskSpace.MIN_MARGIN_BYTES);
             try {
-                write(draft, bytes, content);
-                Files.move(draft, file);
+                FileCreation.retry(file, () -> {
+                    write(draft, bytes, content);
+                    GuardedFiles.move(draft, file);
+                    return file;
+                });
                 DurableFiles.syncDirectory(file.resolveSibling(""));
             } finally {
-                Files.deleteIfExists(draft);
+                GuardedFiles.deleteIfExists(draft);
             }
         }
     }
 
     private static void write(Path draft, long bytes, Content content) throws IOException {
         byte[] part = new byte[(int) Math.min(bytes, BUFFER_BYTES)];
-        try (FileChannel out = FileChannel.open(
+        try (FileChannel out = GuardedFiles.open(
                 draft, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             for (long at = 0; at < bytes; at += part.length) {
                 ByteBuffer buffer = ByteBuffer.wrap(part, 0, (int) Math.min(part.length, bytes - at));
@@ -277,6 +273,9 @@ public final class FileRestorer {
 
     /** Logs what has happened since the last call. */
     public synchronized void log() {
+        if (ownFiles.replacement() != null) {
+            return; // the files were not deleted by mistake, and are not meant to come back
+        }
         if (!newlyDeleted.isEmpty()) {
             LOG.error(
                     "Files of this server were deleted or moved: {}. Stop any cleanup job that covers them"

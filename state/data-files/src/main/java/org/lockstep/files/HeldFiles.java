@@ -1,8 +1,6 @@
 package org.lockstep.files;
 
-import java.io.EOFException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class HeldFiles {
     private static final Logger LOG = LoggerFactory.getLogger(HeldFiles.class);
 
+    private final OwnFiles ownFiles;
     private final FileRestorer restorer;
     private final boolean isOwned;
     private final Map<Path, FileChannel> held = new TreeMap<>();
@@ -37,13 +36,18 @@ public final class HeldFiles {
 
     /** @param roots dataDir and dataLogDir; none for files that no server owns, of which nothing is kept */
     HeldFiles(List<Path> roots) {
-        restorer = new FileRestorer(roots);
+        ownFiles = new OwnFiles(roots);
+        restorer = new FileRestorer(ownFiles);
         isOwned = !roots.isEmpty();
     }
 
     /** For files that this process only reads. */
     public static HeldFiles none() {
         return new HeldFiles(List.of());
+    }
+
+    public OwnFiles ownFiles() {
+        return ownFiles;
     }
 
     public FileRestorer restorer() {
@@ -106,7 +110,7 @@ public final class HeldFiles {
     /** Deletes a file that the server no longer needs. */
     public synchronized void delete(Path file) throws IOException {
         release(file);
-        Files.deleteIfExists(file);
+        GuardedFiles.deleteIfExists(file);
     }
 
     /** The server no longer needs {@code file}. Returns whether it was remembered. */
@@ -169,7 +173,7 @@ public final class HeldFiles {
                 // Beside a copy of the log, its link would be stale.
                 boolean isLinked = file.equals(logFile) && LogLink.isIntact(logLink);
                 if (which.test(file) && !isLinked && Files.notExists(file)) {
-                    restorer.attempt(file, () -> copy(channel, file));
+                    restorer.restore(file, channel);
                     if (file.equals(logFile) && Files.exists(file)) {
                         link(file);
                     }
@@ -180,17 +184,6 @@ public final class HeldFiles {
             remembered.keySet().removeIf(which);
             held.keySet().stream().filter(which).toList().forEach(this::release);
         }
-    }
-
-    private void copy(FileChannel channel, Path file) throws IOException {
-        restorer.restore(file, channel.size(), (offset, into, length) -> {
-            ByteBuffer buffer = ByteBuffer.wrap(into, 0, length);
-            while (buffer.hasRemaining()) {
-                if (channel.read(buffer, offset + buffer.position()) < 0) {
-                    throw new EOFException("it was truncated");
-                }
-            }
-        });
     }
 
     private static void close(@Nullable FileChannel channel) {

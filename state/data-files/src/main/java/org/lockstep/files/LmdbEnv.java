@@ -42,6 +42,8 @@ public final class LmdbEnv implements AutoCloseable {
     private final Env<ByteBuffer> env;
     private final int pageBytes;
     private long mapBytes;
+    /** The number of this process's last commit; 0 before the first. */
+    private volatile long lastCommit;
 
     private LmdbEnv(Path file, Env<ByteBuffer> env, long mapBytes) {
         this.file = file;
@@ -86,11 +88,12 @@ public final class LmdbEnv implements AutoCloseable {
     private static LmdbEnv openChecked(Path file, long mapBytes, EnvFlags... flags) {
         NativeLibrary.load(file.toAbsolutePath().getParent());
         try {
-            Env<ByteBuffer> env = Env.create().setMapSize(mapBytes).setMaxDbs(TABLES_MAX).setMaxReaders(READERS_MAX)
-                    .open(file.toFile(), flags);
-            return new LmdbEnv(file, env, mapBytes);
+            Env.Builder<ByteBuffer> builder = Env.create().setMapSize(mapBytes).setMaxDbs(TABLES_MAX).setMaxReaders(READERS_MAX);
+            return new LmdbEnv(file, GuardedFiles.open(file, () -> builder.open(file.toFile(), flags), Env::close), mapBytes);
         } catch (LmdbException e) {
             throw unusable(file, e);
+        } catch (IOException e) {
+            throw DataDirectoryException.unusable("dataDir", file, "cannot open " + file, e);
         }
     }
 
@@ -148,9 +151,26 @@ public final class LmdbEnv implements AutoCloseable {
      * {@link #grow} it, is called, and the change runs again.
      */
     public void commit(Change change, Runnable makeRoom) {
+        if (env.info().lastTransactionId < lastCommit && detectOverwrite()) {
+            throw new LogFailedException(file + " was overwritten with an older copy", null);
+        }
         while (!tryCommit(change)) {
             makeRoom.run();
         }
+        lastCommit = env.info().lastTransactionId;
+    }
+
+    /** A plain {@code cp} writes into the open file, so only its commit number shows that it was replaced. */
+    private boolean detectOverwrite() {
+        try {
+            if (lastCommit > 0 && MetaPages.read(file).txnId < lastCommit) {
+                GuardedFiles.reportOverwritten(file);
+                return true;
+            }
+        } catch (DataDirectoryException e) {
+            LOG.debug("{} is missing or damaged, so it is not from a copy", file, e);
+        }
+        return false;
     }
 
     private boolean tryCommit(Change change) {
@@ -231,6 +251,9 @@ public final class LmdbEnv implements AutoCloseable {
 
     @Override
     public void close() {
+        if (!env.isClosed()) {
+            detectOverwrite();
+        }
         env.close();
     }
 }

@@ -40,11 +40,11 @@ public final class LogLink {
         Path link = logFile.resolveSibling(nameFor(logFile));
         for (Path found : listBeside(logFile)) {
             if (!found.equals(link) || !Files.isSameFile(found, logFile)) {
-                Files.deleteIfExists(found);
+                GuardedFiles.deleteIfExists(found);
             }
         }
         if (Files.notExists(link)) {
-            Files.createLink(link, logFile);
+            GuardedFiles.createLink(link, logFile);
         }
         DurableFiles.syncDirectory(logFile.resolveSibling(""));
         return link;
@@ -78,7 +78,7 @@ public final class LogLink {
         }
         List<Path> links = listBeside(logFile);
         if (links.size() == 1 && Files.size(links.get(0)) > 0) {
-            Files.move(links.get(0), logFile, StandardCopyOption.ATOMIC_MOVE);
+            GuardedFiles.move(links.get(0), logFile, StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.syncDirectory(logFile.resolveSibling(""));
             LOG.warn("{} was empty, so it was replaced with its second name, {}", logFile, links.get(0));
         }
@@ -94,7 +94,7 @@ public final class LogLink {
     }
 
     static void restore(Path logFile, Path link) throws IOException {
-        Files.createLink(logFile, link);
+        GuardedFiles.createLink(logFile, link);
         DurableFiles.syncDirectory(logFile.resolveSibling(""));
     }
 

@@ -57,7 +57,7 @@ public final class ReserveFile {
         if (FreeBytes.at(directory) >= released) {
             return;
         }
-        try (RandomAccessFile out = new RandomAccessFile(file, "rw")) {
+        try (RandomAccessFile out = open()) {
             truncate(out, length - released);
             long neededBytes = Math.min(released / 2, START_BYTES);
             if (FreeBytes.at(directory) < neededBytes) {
@@ -81,7 +81,7 @@ public final class ReserveFile {
         if (released == 0) {
             return;
         }
-        try (RandomAccessFile out = new RandomAccessFile(file, "rw")) {
+        try (RandomAccessFile out = open()) {
             truncate(out, out.length() - released);
             LOG.warn("Writes need this server: released {} kB of {} in order to catch up", released >> 10, file);
         } catch (IOException e) {
@@ -104,6 +104,10 @@ public final class ReserveFile {
     private long allowedBytes(long diskReserveBytes) {
         return Math.min(
                 DiskSpace.reserveFileBytes(diskReserveBytes), directory.toFile().getTotalSpace() / DISK_SHARES);
+    }
+
+    private RandomAccessFile open() throws IOException {
+        return GuardedFiles.run(file.toPath(), () -> new RandomAccessFile(file, "rw"));
     }
 
     private static void truncate(RandomAccessFile out, long length) throws IOException {
@@ -144,7 +148,7 @@ public final class ReserveFile {
         if (!shrinks && !checks && growthBytes <= 0) {
             return false;
         }
-        try (RandomAccessFile out = new RandomAccessFile(file, "rw")) {
+        try (RandomAccessFile out = open()) {
             if (shrinks) {
                 out.setLength(wanted);
             } else if (checks) {

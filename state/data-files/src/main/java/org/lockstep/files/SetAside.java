@@ -42,10 +42,11 @@ public final class SetAside {
         for (int i = 2; Files.exists(folder); i++) {
             folder = dataDir.resolve(name + "-" + i);
         }
-        Files.createDirectory(folder);
+        Path created = folder;
+        GuardedFiles.run(folder, () -> Files.createDirectory(created));
         for (Path file : files) {
             if (Files.exists(file)) {
-                Files.move(file, folder.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+                GuardedFiles.move(file, folder.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
             }
         }
         DurableFiles.syncDirectory(folder);

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DurableFiles;
+import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.store.common.ReceivedState;
 import org.lockstep.store.common.StateChunks;
@@ -59,7 +60,7 @@ public final class StateFiles {
 
     /** A placeholder that outlives a crash would hide the loss of the state. */
     private static void deletePlaceholder(DataFiles directory) throws IOException {
-        if (Files.deleteIfExists(directory.blankFile())) {
+        if (GuardedFiles.deleteIfExists(directory.blankFile())) {
             DurableFiles.syncDirectory(directory.path());
         }
     }
@@ -68,14 +69,14 @@ public final class StateFiles {
     public static void createBlank(DataFiles directory) throws IOException {
         Path draft = Path.of(directory.stateFile() + ".new");
         Path draftLock = Path.of(draft + "-lock");
-        Files.deleteIfExists(draft);
-        Files.deleteIfExists(draftLock);
+        GuardedFiles.deleteIfExists(draft);
+        GuardedFiles.deleteIfExists(draftLock);
         if (usesTables(directory.featureLevel())) {
             TableFiles.writeBlankManifest(directory);
         } else {
             LmdbState.format(draft, directory.diskId(), StorageOptions.DEFAULT);
-            Files.deleteIfExists(draftLock);
-            Files.move(draft, directory.stateFile(), StandardCopyOption.ATOMIC_MOVE);
+            GuardedFiles.deleteIfExists(draftLock);
+            GuardedFiles.move(draft, directory.stateFile(), StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.syncDirectory(directory.path());
         }
     }
@@ -135,10 +136,10 @@ public final class StateFiles {
     /** Replaces the blank state of {@code target} with these files of a closed state. Not atomic. */
     public static void moveInto(DataFiles target, List<Path> files) throws IOException {
         for (Path blank : list(target)) {
-            Files.delete(blank);
+            GuardedFiles.deleteIfExists(blank);
         }
         for (Path file : files) {
-            Files.move(file, target.path().resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+            GuardedFiles.move(file, target.path().resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
         }
     }
 

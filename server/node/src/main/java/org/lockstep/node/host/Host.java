@@ -19,6 +19,14 @@ public interface Host extends FatalHandler {
      */
     Platform open(Closer closer);
 
+    /** The node is about to close its storage in order to open it again. */
+    default void beforeReopening() {}
+
+    /** Whether an opening has failed because files were deleted meanwhile, which the next one gets back. */
+    default boolean hasFilesToRestore() {
+        return false;
+    }
+
     /** The servers that belong to the ensemble have changed. */
     void ensembleChanged(EnsembleConfig ensemble);
 

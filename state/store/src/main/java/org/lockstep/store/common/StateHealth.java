@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
+import org.lockstep.files.GuardedFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,7 +84,9 @@ public final class StateHealth {
 
     private void add(int deaths) {
         try {
-            Files.write(file, new byte[deaths], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            GuardedFiles.run(
+                    file,
+                    () -> Files.write(file, new byte[deaths], StandardOpenOption.CREATE, StandardOpenOption.APPEND));
         } catch (IOException e) {
             LOG.warn("Cannot write {}: {}", file, e.toString());
         }
@@ -95,7 +98,7 @@ public final class StateHealth {
             return;
         }
         try {
-            Files.deleteIfExists(file);
+            GuardedFiles.deleteIfExists(file);
         } catch (IOException e) {
             LOG.warn("Cannot delete {}: {}", file, e.toString());
         }

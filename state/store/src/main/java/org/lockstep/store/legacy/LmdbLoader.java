@@ -2,12 +2,12 @@ package org.lockstep.store.legacy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Txn;
+import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.LmdbEnv;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.store.common.NodeRecords;
@@ -63,7 +63,7 @@ public final class LmdbLoader implements StateLoader {
     public void close() {
         env.close();
         try {
-            Files.deleteIfExists(Path.of(file + "-lock"));
+            GuardedFiles.deleteIfExists(Path.of(file + "-lock"));
         } catch (IOException e) {
             throw env.failed("remove the lock file of", e);
         }

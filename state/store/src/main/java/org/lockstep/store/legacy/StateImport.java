@@ -10,6 +10,7 @@ import org.lmdbjava.Txn;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DurableFiles;
+import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.LmdbEnv;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.store.common.ChunkReader;
@@ -101,8 +102,8 @@ public final class StateImport implements ReceivedState {
     public static void discard(DataFiles directory) {
         Path file = importFile(directory);
         try {
-            Files.deleteIfExists(file);
-            Files.deleteIfExists(Path.of(file + "-lock"));
+            GuardedFiles.deleteIfExists(file);
+            GuardedFiles.deleteIfExists(Path.of(file + "-lock"));
         } catch (IOException e) {
             throw directory.unusable("cannot remove " + file, e);
         }
@@ -151,12 +152,12 @@ public final class StateImport implements ReceivedState {
         directory.requireStateClosed();
         close();
         try {
-            Files.deleteIfExists(Path.of(directory.stateFile() + "-lock"));
-            Files.deleteIfExists(Path.of(file + "-lock"));
+            GuardedFiles.deleteIfExists(Path.of(directory.stateFile() + "-lock"));
+            GuardedFiles.deleteIfExists(Path.of(file + "-lock"));
             if (Files.exists(directory.manifestFile())) { // a migration has ended since this import began
                 removeTables();
             }
-            Files.move(file, directory.stateFile(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            GuardedFiles.move(file, directory.stateFile(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             DurableFiles.syncDirectory(directory.path());
         } catch (IOException e) {
             throw directory.unusable("cannot replace the state with " + file, e);
@@ -167,9 +168,9 @@ public final class StateImport implements ReceivedState {
     private void removeTables() throws IOException {
         TableFiles.deleteLmdbState(directory);
         LmdbState.format(directory.stateFile(), directory.diskId(), StorageOptions.DEFAULT);
-        Files.deleteIfExists(Path.of(directory.stateFile() + "-lock"));
+        GuardedFiles.deleteIfExists(Path.of(directory.stateFile() + "-lock"));
         DurableFiles.syncDirectory(directory.path());
-        Files.deleteIfExists(directory.manifestFile());
+        GuardedFiles.deleteIfExists(directory.manifestFile());
         DurableFiles.syncDirectory(directory.path());
         TableFiles.removeLeftovers(directory);
     }

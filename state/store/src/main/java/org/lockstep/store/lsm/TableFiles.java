@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DurableFiles;
+import org.lockstep.files.GuardedFiles;
 
 /** The tables and manifests in a data directory, as files. */
 @NullMarked
@@ -70,11 +71,11 @@ public final class TableFiles {
     /** Removes a complete import that was not activated. */
     public static void discardImport(DataFiles directory) throws IOException {
         Set<Path> files = listedIn(importManifest(directory));
-        if (Files.deleteIfExists(importManifest(directory))) {
+        if (GuardedFiles.deleteIfExists(importManifest(directory))) {
             DurableFiles.syncDirectory(parentOf(directory));
         }
         for (Path file : new TreeSet<>(files)) {
-            Files.deleteIfExists(file);
+            GuardedFiles.deleteIfExists(file);
         }
     }
 
@@ -99,7 +100,7 @@ public final class TableFiles {
         Set<Path> imported = listedIn(importManifest(directory));
         for (Path file : TableNames.list(parentOf(directory))) {
             if (!used.contains(file) && !imported.contains(file)) {
-                Files.deleteIfExists(file);
+                GuardedFiles.deleteIfExists(file);
             }
         }
         if (hasManifest) {
@@ -109,7 +110,7 @@ public final class TableFiles {
 
     /** Deletes {@code state.mdb}, which a manifest has replaced. */
     public static void deleteLmdbState(DataFiles directory) throws IOException {
-        Files.deleteIfExists(directory.stateFile());
-        Files.deleteIfExists(Path.of(directory.stateFile() + "-lock"));
+        GuardedFiles.deleteIfExists(directory.stateFile());
+        GuardedFiles.deleteIfExists(Path.of(directory.stateFile() + "-lock"));
     }
 }

@@ -1,7 +1,6 @@
 package org.lockstep.store.lsm;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Objects;
@@ -9,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
+import org.lockstep.files.GuardedFiles;
 import org.lockstep.store.common.ChunkReader;
 import org.lockstep.store.common.ReceivedState;
 import org.lockstep.store.common.StateTransferException;
@@ -88,7 +88,7 @@ public final class TableImport implements ReceivedState {
         directory.requireStateClosed();
         Path file = TableFiles.importManifest(directory);
         try {
-            Files.move(
+            GuardedFiles.move(
                     file,
                     directory.manifestFile(),
                     StandardCopyOption.ATOMIC_MOVE,

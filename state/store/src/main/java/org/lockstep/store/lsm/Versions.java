@@ -3,6 +3,7 @@ package org.lockstep.store.lsm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -15,7 +16,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.LogFailedException;
+import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.FileRestorer;
+import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.LmdbEnv;
 import org.lockstep.store.table.BlockSizes;
 import org.lockstep.store.table.Pacing;
@@ -23,6 +26,8 @@ import org.lockstep.store.table.StoredFile;
 import org.lockstep.store.table.Table;
 import org.lockstep.store.table.TableWriter;
 import org.lockstep.store.table.ValueWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Owns the files of one state: it commits new {@link Version versions}, and deletes a file once neither the current
@@ -30,6 +35,7 @@ import org.lockstep.store.table.ValueWriter;
  */
 @NullMarked
 final class Versions implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Versions.class);
     private static final long ALWAYS_CACHED_BYTES = 64 << 20;
 
     /** Whoever reads the current version without a {@link Pin} holds this lock. */
@@ -57,6 +63,10 @@ final class Versions implements AutoCloseable {
     private Version stored = Version.EMPTY;
 
     private long storedNextNumber;
+
+    /** Tells the stored manifest from any other. Null while it is unknown what is stored. */
+    private @Nullable String storedLabel;
+
     private volatile Version current;
     private volatile long usedBytes;
     private volatile BlockSizes blockSizes = BlockSizes.of(List.of());
@@ -123,6 +133,7 @@ final class Versions implements AutoCloseable {
         current = manifest.open();
         stored = current;
         storedNextNumber = nextNumber;
+        storedLabel = labelOf(nextNumber, manifest.mark());
         files.addAll(current.files());
         usedBytes = bytesOf(files);
         blockSizes = BlockSizes.of(files);
@@ -194,9 +205,12 @@ final class Versions implements AutoCloseable {
         try {
             if (manifest != null) {
                 synchronized (manifestLock) {
+                    detectOverwrite(manifest);
+                    storedLabel = null;
                     Manifest.write(manifest, diskId, names, nextNumber, next);
                     stored = next;
                     storedNextNumber = nextNumber;
+                    storedLabel = labelOf(nextNumber, next.mark());
                 }
             }
             replace(next);
@@ -205,6 +219,24 @@ final class Versions implements AutoCloseable {
             adaptReadAhead();
         } catch (IOException e) {
             throw LmdbEnv.failed(names.directory(), "replace the manifest in", e);
+        }
+    }
+
+    private static String labelOf(long nextNumber, byte @Nullable [] mark) {
+        return nextNumber + Arrays.toString(mark);
+    }
+
+    /** A plain {@code cp} writes into the existing files, so only their content shows that they were replaced. */
+    private void detectOverwrite(Path file) {
+        try {
+            if (storedLabel != null) {
+                Manifest found = Manifest.read(file);
+                if (!storedLabel.equals(labelOf(found.nextNumber(), found.mark()))) {
+                    GuardedFiles.reportOverwritten(file);
+                }
+            }
+        } catch (DataDirectoryException e) {
+            LOG.debug("{} is missing or damaged, so it is not from a copy", file, e);
         }
     }
 
@@ -266,6 +298,7 @@ final class Versions implements AutoCloseable {
 
     private void restoreManifest(FileRestorer restorer, Path file) {
         synchronized (manifestLock) {
+            detectOverwrite(file);
             // A first manifest may not have been written yet.
             if (storedNextNumber > 0 && Files.notExists(file)) {
                 restorer.restore(file, Manifest.encode(diskId, names, storedNextNumber, stored));
@@ -368,7 +401,7 @@ final class Versions implements AutoCloseable {
                 .toList();
         for (StoredFile file : unused) {
             file.close();
-            Files.deleteIfExists(file.path());
+            GuardedFiles.deleteIfExists(file.path());
             files.remove(file);
         }
         usedBytes = bytesOf(files);
@@ -383,7 +416,7 @@ final class Versions implements AutoCloseable {
         Set<Path> known = files.stream().map(StoredFile::path).collect(Collectors.toSet());
         for (Path file : TableNames.list(names.directory())) {
             if (TableNames.generationOf(file) == names.generation() && !known.contains(file)) {
-                Files.deleteIfExists(file);
+                GuardedFiles.deleteIfExists(file);
             }
         }
     }

@@ -3,11 +3,11 @@ package org.lockstep.store.table;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.FileCreation;
+import org.lockstep.files.GuardedFiles;
 
 /** Writes a new file from start to end. It fsyncs in small steps, so that the disk's queue stays short. */
 @NullMarked
@@ -28,7 +28,7 @@ final class FileOutput implements AutoCloseable {
         // No manifest lists a file with a new number, so one that exists is left over from a crash.
         this.channel = FileCreation.retry(
                 path,
-                () -> FileChannel.open(
+                () -> GuardedFiles.open(
                         path,
                         StandardOpenOption.CREATE,
                         StandardOpenOption.TRUNCATE_EXISTING,
@@ -90,7 +90,7 @@ final class FileOutput implements AutoCloseable {
     public void close() throws IOException {
         if (!finished) {
             channel.close();
-            Files.deleteIfExists(path);
+            GuardedFiles.deleteIfExists(path);
         }
     }
 }

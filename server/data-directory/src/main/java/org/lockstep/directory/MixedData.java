@@ -1,0 +1,56 @@
+package org.lockstep.directory;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.DataDirectoryException.Kind;
+import org.lockstep.files.DurableFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a server from starting after a restore has left it with both its own data and a copy. */
+@NullMarked
+final class MixedData {
+    private static final Logger LOG = LoggerFactory.getLogger(MixedData.class);
+    private static final String MARK = "PARTLY-REPLACED";
+
+    private MixedData() {}
+
+    /** Sets or removes the mark. It is the only file that a server writes once it has found other data. */
+    static void mark(Path directory, boolean isMixed) {
+        Path mark = directory.resolve(MARK);
+        try {
+            if (isMixed && Files.notExists(mark)) {
+                Files.createFile(mark);
+                DurableFiles.syncDirectory(directory);
+            } else if (!isMixed) {
+                Files.deleteIfExists(mark);
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot update {}: {}", mark, e.toString());
+        }
+    }
+
+    /** @throws DataDirectoryException if {@code directory} is marked, or has a copy inside it */
+    static void refuse(Path directory) {
+        if (Files.exists(directory.resolve(MARK))) {
+            throw new DataDirectoryException(
+                    Kind.UNUSABLE,
+                    "the data of this server was replaced only in part while it was running, and " + directory
+                            + " still has files that it was writing; nothing was changed. With the server stopped, move"
+                            + " that directory away and put the copy in its place"
+                            + " (docs/operations.md#replaced-data)");
+        }
+        File[] nested = directory.toFile().listFiles(entry -> new File(entry, "FORMAT").isFile());
+        if (nested != null && nested.length > 0) {
+            throw new DataDirectoryException(
+                    Kind.UNUSABLE,
+                    nested[0] + " is a data directory inside this server's own, where cp and mv put it if the target"
+                            + " exists; nothing was changed. To start from it, put it in place of " + directory
+                            + ". Otherwise move it elsewhere (docs/operations.md#replaced-data)");
+        }
+    }
+}

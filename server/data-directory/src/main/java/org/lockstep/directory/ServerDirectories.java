@@ -1,0 +1,149 @@
+package org.lockstep.directory;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.DataDirectoryException.Kind;
+import org.lockstep.files.DirectoryFormat;
+import org.lockstep.files.DirectoryLock;
+import org.lockstep.files.FileRestorer;
+import org.lockstep.files.OwnFiles;
+import org.lockstep.files.StorageOptions;
+
+/**
+ * A server's hold on dataDir and dataLogDir, from its start to its end. It outlives each {@link DataDirectory}, so a
+ * reopening neither loses a deleted file nor takes other data for the server's own.
+ */
+@NullMarked
+public final class ServerDirectories implements AutoCloseable {
+    private final DirectoryLock lock;
+    private final OwnFiles ownFiles;
+    private final FileRestorer restorer;
+    private final List<Path> directories;
+    private boolean closed;
+
+    /** Locks the directories, and creates those that are missing. */
+    public ServerDirectories(Path dataDir, Path dataLogDir) {
+        lock = DataDirectory.lock(dataDir, dataLogDir);
+        ownFiles = lock.heldFiles().ownFiles();
+        restorer = lock.heldFiles().restorer();
+        directories = Stream.of(lock.dataDir(), lock.dataLogDir())
+                .distinct()
+                .map(root -> root.resolve(DirectoryFormat.NAME))
+                .toList();
+        ownFiles.beginGuarding();
+    }
+
+    /**
+     * Opens the data. {@link #opened} must follow once the log and the state are open too.
+     *
+     * @param isMember whether damaged files may be quarantined
+     */
+    public DataDirectory open(StorageOptions options, boolean isMember) {
+        return open(options, isMember, DataDirectory.systemBootId());
+    }
+
+    /** The same with a given boot id. */
+    public DataDirectory open(StorageOptions options, boolean isMember, String bootId) {
+        if (ownFiles.isReopening()) {
+            ownFiles.beginOpening();
+            MissingVolume.refuse(lock.dataDir(), lock.dataLogDir());
+        }
+        return DataDirectory.open(
+                lock, options, bootId, isMember, () -> lock.heldFiles().restoreAndRelease(file -> true));
+    }
+
+    /** @throws DataDirectoryException if a file was deleted during a reopening, which must then be repeated */
+    public void opened() {
+        try {
+            ownFiles.endReopening();
+        } catch (IOException e) {
+            throw new DataDirectoryException(Kind.UNUSABLE, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Call this before the log and the state are closed in order to be opened again. */
+    public void beginReopening() {
+        ownFiles.beginReopening();
+        restorer.recreateDirectories();
+    }
+
+    /** Whether a reopening lacks a file that {@link #restore} can bring back. */
+    public boolean lacksFiles() {
+        return ownFiles.isReopening() && !ownFiles.missing().isEmpty();
+    }
+
+    /** Whether {@link #restore} would try. */
+    public boolean canBeRestored() {
+        return ownFiles.check() == null && directories.stream().allMatch(ownFiles::isInOwnRoot);
+    }
+
+    /**
+     * Puts back the deleted files between two openings.
+     *
+     * @throws DataDirectoryException if the directories are no longer the server's
+     */
+    public void restore() {
+        String replacement = ownFiles.check();
+        if (replacement != null) {
+            throw new DataDirectoryException(Kind.UNUSABLE, replacement);
+        }
+        lock.requireSameDirectories();
+        restorer.recreateDirectories();
+        lock.restoreLog();
+        ownFiles.missing().forEach(restorer::restore);
+        restorer.log();
+    }
+
+    /** Checks all files, and returns {@link #replacement}. */
+    public @Nullable String check() {
+        return ownFiles.check();
+    }
+
+    /** What the operator must be told; null unless other data has been found. Never blocks. */
+    public @Nullable String replacement() {
+        return ownFiles.replacement();
+    }
+
+    /** If other data has been found, makes the next start refuse each directory that is still partly the server's. */
+    public synchronized void markLeftovers() {
+        if (!closed && ownFiles.check() != null) {
+            directories.stream()
+                    .filter(Files::isDirectory)
+                    .forEach(directory -> MixedData.mark(directory, ownFiles.isLeftOver(directory)));
+        }
+    }
+
+    /** Differs between two calls if another program has written to the directories meanwhile. */
+    public List<String> listing() {
+        return directories.stream()
+                .map(directory -> directory.toFile().listFiles())
+                .flatMap(files -> files == null ? Stream.<File>empty() : Stream.of(files))
+                .map(file -> file + " " + file.length() + " " + file.lastModified())
+                .sorted()
+                .toList();
+    }
+
+    /** The log and the state must be closed. */
+    @Override
+    public synchronized void close() {
+        try (lock) {
+            if (!closed) {
+                markLeftovers();
+                if (ownFiles.isReopening()) {
+                    ownFiles.beginReopening(); // an unfinished opening would not allow the copies
+                }
+                ownFiles.missing().forEach(restorer::restore);
+                restorer.log();
+            }
+        } finally {
+            closed = true;
+        }
+    }
+}
