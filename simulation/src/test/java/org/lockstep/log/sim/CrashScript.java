@@ -166,6 +166,13 @@ enum CrashScript {
     }),
     FILES_DELETED_DURING_A_CHECKPOINT(run -> deleteDuringCheckpoint(run, () -> run.deleteFiles("state.*"))),
     DIRECTORY_DELETED_DURING_A_CHECKPOINT(run -> deleteDuringCheckpoint(run, run::deleteDirectory)),
+    FILES_DELETED_DURING_A_REOPENING(CrashScript::deleteDuringReopening),
+    LMDB_FILES_DELETED_DURING_A_REOPENING(oldEngine(), CrashScript::deleteDuringReopening),
+    FILES_REPLACED_DURING_A_CHECKPOINT(run -> run.process(server -> {
+        beginFileCheck(server);
+        write(server, 2, 70_000);
+        run.replaceFilesDuring(server, () -> server.state().checkpoint(server.lastDurable()));
+    })),
     FILES_DELETED_ON_A_LOW_DISK(run -> run.process(server -> {
         FileCheck check = beginFileCheck(server);
         checkpoint(server, 4, 300_000);
@@ -246,6 +253,19 @@ enum CrashScript {
             write(server, 2, 100);
             check.run();
             check.run();
+            server.close();
+        });
+        run.losePower(Loss.EVERYTHING);
+    }
+
+    private static void deleteDuringReopening(ScriptRun run) throws IOException {
+        run.process(server -> {
+            openSegments(server);
+            checkpoint(server, 2, 70_000);
+            write(server, 2, 10_000);
+            write(server, 2, 100);
+            run.deleteFiles("tail.0");
+            run.interleave(server::reopen, () -> run.deleteFiles("*"));
             server.close();
         });
         run.losePower(Loss.EVERYTHING);

@@ -190,11 +190,19 @@ enum PlantedStorageFault {
     DELETED_MANIFEST_DRAFT_NOT_WRITTEN_AGAIN(
             CrashScript.FILES_DELETED_DURING_A_CHECKPOINT,
             "state.manifest.new was deleted",
-            edit("files/FileCreation", "MAX_ATTEMPTS = 3", "MAX_ATTEMPTS = 1")),
+            edit("files/FileCreation", "MAX_ATTEMPTS = 1000", "MAX_ATTEMPTS = 1")),
     CHECKPOINT_DOES_NOT_RECREATE_THE_DIRECTORY(
             CrashScript.DIRECTORY_DELETED_DURING_A_CHECKPOINT,
             "lockstep-3 was deleted",
             edit("files/FileCreation", ".recreateDirectories()", "")),
+    CHECKPOINT_WRITTEN_INTO_A_COPY(
+            CrashScript.FILES_REPLACED_DURING_A_CHECKPOINT,
+            "has changed the copy",
+            edit("files/OwnFiles", "findForeign(isForeign(file));", "")),
+    TABLES_RELEASED_DURING_A_REOPENING(
+            CrashScript.FILES_DELETED_DURING_A_REOPENING,
+            "is damaged: it is missing",
+            edit("files/OwnFiles", "phase == Phase.RUNNING && isTable(name)", "isTable(name)")),
     COPIES_USE_THE_RESERVE(
             CrashScript.FILES_DELETED_ON_A_LOW_DISK,
             "the reserve is in use",

@@ -1,8 +1,14 @@
 package org.lockstep.log.sim;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.lockstep.ensemble.core.LogFailedException;
+import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.GuardedFiles;
 import org.lockstep.fsync.FsyncPolicy;
 
 /**
@@ -86,6 +92,30 @@ public final class ScriptRun implements Consumer<String> {
         atAnyPoint(otherThread);
         steps.run();
         machine.scheduler.interruptAt(Long.MAX_VALUE, () -> {});
+    }
+
+    /**
+     * Puts a copy in place of the files at any point of these steps, closes the server, and requires that it has left
+     * the copy unchanged. The moment between a check and its system call is left out, because nothing can protect it.
+     */
+    void replaceFilesDuring(StorageProcess server, Runnable steps) {
+        Map<Path, Integer> copies = new TreeMap<>();
+        try {
+            interleave(steps, () -> {
+                if (!isInGuardedCall()) {
+                    copies.putAll(machine.replaceWithCopies());
+                }
+            });
+        } catch (LogFailedException | DataDirectoryException e) {
+            Violation.require(server.isReplaced(), "the server has not noticed the copy: %s", e);
+        }
+        server.close();
+        Violation.require(copies.isEmpty() || copies.equals(machine.checksums()), "the server has changed the copy");
+    }
+
+    private static boolean isInGuardedCall() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(GuardedFiles.class.getName())));
     }
 
     private void atAnyPoint(Runnable event) {

@@ -5,7 +5,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -79,6 +82,38 @@ final class StorageMachine {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Replaces each file with a copy of itself, and returns the {@link #checksums} of the copies. */
+    Map<Path, Integer> replaceWithCopies() {
+        Map<Path, byte[]> contents = contents();
+        deleteFiles("*");
+        try {
+            for (Map.Entry<Path, byte[]> file : contents.entrySet()) {
+                Files.write(file.getKey(), file.getValue());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return checksums();
+    }
+
+    Map<Path, Integer> checksums() {
+        Map<Path, Integer> checksums = new TreeMap<>();
+        contents().forEach((file, content) -> checksums.put(file.getFileName(), Arrays.hashCode(content)));
+        return checksums;
+    }
+
+    private Map<Path, byte[]> contents() {
+        Map<Path, byte[]> contents = new TreeMap<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(dataDir.resolve(DirectoryFormat.NAME))) {
+            for (Path file : files) {
+                contents.put(file, Files.readAllBytes(file));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return contents;
     }
 
     void replaceWithEmptyFile(String name) throws IOException {

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.lockstep.directory.DataDirectory;
+import org.lockstep.directory.ServerDirectories;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.LogRange;
@@ -44,6 +45,8 @@ final class StorageProcess implements TailMedium, AutoCloseable {
     private final History history;
     private final StateThreads state;
     private final Queue<Runnable> foldTasks = new ArrayDeque<>();
+    private String bootId;
+    private ServerDirectories directories;
     private DataDirectory directory;
     private LmdbLog log;
     /** Each sender's last index; null while no slots may be appended, because a view is due. */
@@ -62,7 +65,39 @@ final class StorageProcess implements TailMedium, AutoCloseable {
     }
 
     void recover(Path dataDir, String bootId) {
-        directory = DataDirectory.open(dataDir, workload.options(), bootId);
+        this.bootId = bootId;
+        directories = new ServerDirectories(dataDir, dataDir);
+        open();
+    }
+
+    /** Closes the log and the state, and opens them again as a server does, until no file is deleted meanwhile. */
+    void reopen() {
+        do {
+            directories.beginReopening();
+            closeAll(log, state, directory);
+            directories.restore();
+        } while (!tryOpen());
+    }
+
+    /** Whether the storage has found other data in place of its own. */
+    boolean isReplaced() {
+        return directories.check() != null;
+    }
+
+    private boolean tryOpen() {
+        try {
+            open();
+            return true;
+        } catch (RuntimeException e) {
+            if (!directories.lacksFiles()) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private void open() {
+        directory = directories.open(workload.options(), false, bootId);
         scheduler.shareMonitor(directory.heldFiles());
         log = LmdbLog.openMember(
                 directory, workload.configuredPolicy(), workload.options(), new MetricRegistry(), this);
@@ -74,6 +109,7 @@ final class StorageProcess implements TailMedium, AutoCloseable {
         Violation.require(Objects.equals(history.view, log.installed()), "the installed view is lost");
         verifyStagedView();
         state.recover(directory);
+        directories.opened();
         List<Slot> found = readLog();
         history.log.verify(found);
         verifyViews();
@@ -442,7 +478,11 @@ final class StorageProcess implements TailMedium, AutoCloseable {
     /** Frees what the kernel would free. After the crash, no file operation succeeds. */
     @Override
     public void close() {
-        for (AutoCloseable resource : new AutoCloseable[] {log, state, directory}) {
+        closeAll(log, state, directory, directories);
+    }
+
+    private static void closeAll(AutoCloseable... resources) {
+        for (AutoCloseable resource : resources) {
             try {
                 if (resource != null) {
                     resource.close();
