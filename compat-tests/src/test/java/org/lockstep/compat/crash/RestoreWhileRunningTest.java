@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.JavaClients;
 import org.lockstep.compat.servers.Command;
@@ -153,9 +154,10 @@ class RestoreWhileRunningTest {
     }
 
     @Tag("release")
-    @Test
-    void aJobThatKeepsDeletingLosesNothing() throws Exception {
-        startWithCopies(3, false, false);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobThatKeepsDeletingLosesNothing(boolean isBusy) throws Exception {
+        startWithCopies(3, false, isBusy);
         Command.runSlow("sh", "-c", "cd " + temp + "; for i in $(seq 150); do rm -f */" + DATA + "/*; sleep 0.1; done");
         assertNothingIsLost();
     }
@@ -170,8 +172,8 @@ class RestoreWhileRunningTest {
 
     private void assertNothingIsLost() throws Exception {
         for (ServerProcess server : ensemble.servers()) {
-            Await.until(server, () -> !server.isAlive() || hasAllFiles(server));
-            assertTrue(server.isAlive(), server::logTail);
+            Await.until(server, () -> hasFoundDamage() || hasAllFiles(server));
+            assertFalse(hasFoundDamage(), server::logTail);
         }
         ensemble.killAll();
         ensemble.start();
@@ -216,11 +218,11 @@ class RestoreWhileRunningTest {
         }
     }
 
-    /** Enough for a checkpoint in every second. */
+    /** Enough for segments, and for a checkpoint in every second. */
     private void write(ZooKeeper client) {
         try (client) {
             while (isLoadWanted) {
-                client.setData("/after", new byte[30_000], -1);
+                client.setData("/after", new byte[70_000], -1);
                 Thread.sleep(20);
             }
         } catch (KeeperException | InterruptedException serverHasStopped) {
