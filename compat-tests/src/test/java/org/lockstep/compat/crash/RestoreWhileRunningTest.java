@@ -150,7 +150,7 @@ class RestoreWhileRunningTest {
         startWithCopies(1, false, true);
         restore(Order.MOVE_TOO_LATE, DATA);
         end(Ending.SIGTERM);
-        assertRefused("is a data directory inside");
+        assertRefused("replaced only in part");
     }
 
     @Tag("release")

@@ -79,6 +79,10 @@ final class DiskQueue {
         runNext();
     }
 
+    boolean isStoring() {
+        return Stream.concat(running.stream(), waiting.stream()).anyMatch(item -> item.effect() instanceof Effect.Store);
+    }
+
     /** The values that are being staged. */
     Stream<ViewRecord> staging() {
         return Stream.concat(running.stream(), waiting.stream()).map(Item::effect).filter(Effect.Stage.class::isInstance)

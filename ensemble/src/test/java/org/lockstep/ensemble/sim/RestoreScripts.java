@@ -2,6 +2,7 @@ package org.lockstep.ensemble.sim;
 
 import java.util.List;
 import org.lockstep.ensemble.core.Message;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 
@@ -115,9 +116,7 @@ final class RestoreScripts {
 
     /** The standby has applied a slot that is missing from the middle of a member's log, and takes part in the start. */
     static void withHole(ScriptedRun run) {
-        Copies copies = copyWithHole(run);
-        run.kill(1, 2);
-        copies.restore(run);
+        copyWithHole(run).restore(run);
     }
 
     /** The same, but the standby comes when the others serve. */
@@ -125,24 +124,30 @@ final class RestoreScripts {
         copyWithHole(run).restoreWithoutThird(run);
     }
 
-    /** The standby comes when the restored members have accepted their restart and cannot decide it, so it decides that itself. */
-    static void decidedByLateStandby(ScriptedRun run) {
-        Copies copies = copyWithHole(run);
-        run.kill(1, 2, 3);
-        copies.restore(run);
+    /** Server 1 comes with newer data when the restored servers 2 and 3 have accepted their restart, so its ballot must decide that. */
+    static void decidedByLateServer(ScriptedRun run) {
+        SimDisk second = run.node(2).disk().copy();
+        SimDisk third = run.node(3).disk().copy();
+        History acknowledged = run.simulation.checker().acknowledged();
+        run.runMillis(1000);
+        History newer = run.node(1).applied();
+        SimDisk first = run.node(1).disk();
+        run.kill(1);
+        run.simulation.allowBranches(acknowledged);
+        run.node(2).restoreDisk(second);
+        run.node(3).restoreDisk(third);
+        run.start(2, 3);
         int acceptor = run.awaitSent(Message.Accepted.class);
-        run.kill(1, 2);
-        run.start(acceptor, 3);
-        run.simulation.network().watch((message, from) -> {
-            if (message instanceof Message.Prepare && from == acceptor) {
-                run.simulation.after(1, () -> {
-                    run.kill(acceptor);
-                    run.start(acceptor);
-                });
-            }
-        });
-        run.runMillis(3000);
-        run.simulation.network().watch((message, from) -> {});
+        run.kill(2, 3);
+        run.start(1, acceptor);
+        run.runMillis(350);
+        run.kill(acceptor); // or its ballot would overtake the second one of server 1
+        run.start(acceptor);
+        run.runMillis(2000);
+        run.awaitRecovery();
+        if (run.node(1).disk() == first && !newer.isPrefixOf(run.node(1).applied())) {
+            throw new SimulationFailure("server 1 overwrites the data of another history");
+        }
     }
 
     /** A member's state shows that the logs are outdated. The standby has more, and promises while that restore is staged. */
@@ -153,7 +158,7 @@ final class RestoreScripts {
         copies.first().replaceState(run.node(1).applied());
         run.runMillis(300);
         run.kill(1, 2);
-        run.node(3).setFsyncNanos(1500 * SimConfig.MILLI);
+        run.node(3).setFsyncNanos(run.simulation.random().nextLong(100, 1500) * SimConfig.MILLI);
         copies.restore(run);
         run.runMillis(5000);
         run.node(3).setFsyncNanos(SimConfig.MILLI);
@@ -174,7 +179,9 @@ final class RestoreScripts {
         run.await("hole", () -> run.node(2).disk().hasHoleFilledBy(run.node(1).disk()));
         Copies copies = new Copies(early.first(), run.node(2).disk().copy(), early.acknowledged());
         run.simulation.clients().fallSilent();
-        run.runMillis(200);
+        Position end = run.node(2).disk().lastPosition();
+        run.await("end of the copy at the standby", () -> run.node(3).applied().position().compareTo(end) >= 0);
+        run.kill(1, 2);
         run.node(3).disk().replaceState(run.node(3).applied());
         run.simulation.network().heal();
         run.node(3).setLowDisk(false, false);

@@ -65,7 +65,7 @@ class RestoredDisksTest {
                 MIXED,
                 edit("election/Base", "listsTrim ? trim : null", "null")),
         OWN_DECISION_TRUSTED(
-                Script.RESTORE_DECIDED_BY_LATE_STANDBY,
+                Script.RESTORE_DECIDED_BY_LATE_SERVER,
                 MIXED,
                 edit("member/EnsembleMember", "lifecycle.ownBallotDecided(", "lifecycle.learnDecided(")),
         RESTORE_IGNORES_LATE_PROMISE(

@@ -37,7 +37,7 @@ enum Script implements Scenario {
     RESTORE_BEHIND_FOLLOWER(3, DURABLE, RestoreScripts::behindFollower),
     RESTORE_WITH_HOLE(3, DURABLE, RestoreScripts::withHole),
     RESTORE_WITH_HOLE_BEFORE_LATE_STANDBY(3, DURABLE, RestoreScripts::withHoleBeforeLateStandby),
-    RESTORE_DECIDED_BY_LATE_STANDBY(3, DURABLE, RestoreScripts::decidedByLateStandby),
+    RESTORE_DECIDED_BY_LATE_SERVER(3, DURABLE, RestoreScripts::decidedByLateServer),
     RESTORE_BEFORE_LATE_PROMISE(3, DURABLE, RestoreScripts::beforeLatePromise),
     RESTORE_OF_DIFFERENT_AGES(3, DURABLE, RestoreScripts::ofDifferentAges);
 

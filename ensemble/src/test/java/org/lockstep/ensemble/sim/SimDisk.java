@@ -239,6 +239,10 @@ final class SimDisk {
         return at.viewId() < installed.viewId() ? new Content(base, logFrom).reachesBackTo(at) : at.viewId() == installed.viewId();
     }
 
+    Position lastPosition() {
+        return Position.of(installed.viewId(), last().lastOrder());
+    }
+
     /** Whether {@code other} has a slot that this log lacks, and that is ordered before this log's last one. */
     boolean hasHoleFilledBy(SimDisk other) {
         Trim last = last();

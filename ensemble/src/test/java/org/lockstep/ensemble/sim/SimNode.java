@@ -714,8 +714,7 @@ final class SimNode {
             backup = disk.copy();
         }
         if (core.status().view() == null) {
-            ViewRecord stored = disk.recover().decided();
-            if (!ViewRecord.hasHistories(core.status().decided()) || stored != null && stored.viewId() >= applied.position().viewId()) {
+            if (!queue.isStoring() && core.effects().list().stream().noneMatch(Effect.Store.class::isInstance)) {
                 disk.replaceState(applied);
             }
         } else {

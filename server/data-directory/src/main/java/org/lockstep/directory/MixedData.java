@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataDirectoryException.Kind;
@@ -34,8 +35,11 @@ final class MixedData {
         }
     }
 
-    /** @throws DataDirectoryException if {@code directory} is marked, or has a copy inside it */
+    /** @throws DataDirectoryException if {@code directory} is marked */
     static void refuse(Path directory) {
+        copiesIn(directory).forEach(copy -> LOG.warn(
+                "{} is a data directory inside this server's own, and is not used. To start from it, stop the server and"
+                        + " put it in place of {} (docs/operations.md#replaced-data)", copy, directory));
         if (Files.exists(directory.resolve(MARK))) {
             throw new DataDirectoryException(
                     Kind.UNUSABLE,
@@ -44,13 +48,11 @@ final class MixedData {
                             + " that directory away and put the copy in its place"
                             + " (docs/operations.md#replaced-data)");
         }
+    }
+
+    /** The data directories inside {@code directory}. That is where cp and mv put a copy if their target exists. */
+    static Set<File> copiesIn(Path directory) {
         File[] nested = directory.toFile().listFiles(entry -> new File(entry, "FORMAT").isFile());
-        if (nested != null && nested.length > 0) {
-            throw new DataDirectoryException(
-                    Kind.UNUSABLE,
-                    nested[0] + " is a data directory inside this server's own, where cp and mv put it if the target"
-                            + " exists; nothing was changed. To start from it, put it in place of " + directory
-                            + ". Otherwise move it elsewhere (docs/operations.md#replaced-data)");
-        }
+        return nested == null ? Set.of() : Set.of(nested);
     }
 }

@@ -4,7 +4,9 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,9 @@ public final class ServerDirectories implements AutoCloseable {
     private final OwnFiles ownFiles;
     private final FileRestorer restorer;
     private final List<Path> directories;
+    /** Those that were there at the start. */
+    private final Set<File> innerCopies = new HashSet<>();
+
     private boolean closed;
 
     /** Locks the directories, and creates those that are missing. */
@@ -37,6 +42,7 @@ public final class ServerDirectories implements AutoCloseable {
                 .distinct()
                 .map(root -> root.resolve(DirectoryFormat.NAME))
                 .toList();
+        directories.forEach(directory -> innerCopies.addAll(MixedData.copiesIn(directory)));
         ownFiles.beginGuarding();
     }
 
@@ -136,6 +142,9 @@ public final class ServerDirectories implements AutoCloseable {
         try (lock) {
             if (!closed) {
                 markLeftovers();
+                directories.stream()
+                        .filter(directory -> !innerCopies.containsAll(MixedData.copiesIn(directory)))
+                        .forEach(directory -> MixedData.mark(directory, true));
                 if (ownFiles.isReopening()) {
                     ownFiles.beginReopening(); // an unfinished opening would not allow the copies
                 }
