@@ -26,6 +26,8 @@ enum Family {
     STANDBY_RECOVERY(2, seed -> StandbyRecoveryTest.run(seed, PlantedBug.NONE)),
     BURST(10, seed -> pick(Burst.values(), seed).run(seed, PlantedBug.NONE)),
     SCRIPT(5, seed -> pick(Script.values(), seed).run(seed, PlantedBug.NONE)),
+    LYING_DISKS(0, seed -> run(mixed(seed / 10 * 10 + 4))),
+    RESTORE_SCRIPT(0, seed -> pick(Script.restores(), seed).run(seed, PlantedBug.NONE)),
     BROKEN_LINK(1, seed -> BrokenLinkTest.requireService(seed, pick(LinkTrouble.values(), seed))),
     SPARE(1, seed -> SpareSimulationTest.run(seed, PlantedBug.NONE)),
     OLD_OBSERVER(1, seed -> OldObserverTest.run(seed)),
@@ -48,6 +50,11 @@ enum Family {
     /** The family in which a search runs this seed. */
     static Family of(long seed) {
         return BY_WEIGHT.get(new SplittableRandom(~seed).nextInt(BY_WEIGHT.size()));
+    }
+
+    /** The same among the runs with restored or outdated disks. */
+    static Family ofRestores(long seed) {
+        return pick(new Family[] {RESTORED_DISKS, RESTORED_DISKS, RESTORED_DISKS, OUTDATED_DISK, LYING_DISKS, RESTORE_SCRIPT}, ~seed);
     }
 
     void run(long seed) {

@@ -140,10 +140,16 @@ final class RestoreScripts {
         int acceptor = run.awaitSent(Message.Accepted.class);
         run.kill(2, 3);
         run.start(1, acceptor);
-        run.runMillis(350);
-        run.kill(acceptor); // or its ballot would overtake the second one of server 1
-        run.start(acceptor);
-        run.runMillis(2000);
+        run.simulation.network().watch((message, from) -> {
+            if (message instanceof Message.Prepare && from == acceptor) {
+                run.simulation.after(1, () -> {
+                    run.kill(acceptor);
+                    run.start(acceptor);
+                });
+            }
+        });
+        run.runMillis(3000);
+        run.simulation.network().watch((message, from) -> {});
         run.awaitRecovery();
         if (run.node(1).disk() == first && !newer.isPrefixOf(run.node(1).applied())) {
             throw new SimulationFailure("server 1 overwrites the data of another history");

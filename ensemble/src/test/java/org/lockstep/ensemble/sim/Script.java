@@ -8,6 +8,7 @@ import static org.lockstep.fsync.FsyncPolicy.WRITE_BARRIER;
 
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
@@ -49,6 +50,10 @@ enum Script implements Scenario {
         this.voters = voters;
         this.policy = policy;
         this.steps = steps;
+    }
+
+    static Script[] restores() {
+        return Stream.of(values()).filter(script -> script.name().startsWith("RESTORE_")).toArray(Script[]::new);
     }
 
     @Override

@@ -92,7 +92,15 @@ public final class SimulatorMain {
 
     /** Runs one seed of a search, which also selects the family, and throws if it fails. {@code trace} may be null. */
     public static void runSearchSeed(long seed, PrintStream trace) {
-        Family family = Family.of(seed);
+        run(Family.of(seed), seed, trace);
+    }
+
+    /** The same for a search of restored and outdated disks. */
+    public static void runRestoreSeed(long seed, PrintStream trace) {
+        run(Family.ofRestores(seed), seed, trace);
+    }
+
+    private static void run(Family family, long seed, PrintStream trace) {
         Simulation.DEFAULT_TRACE.set(trace);
         try {
             family.run(seed);
