@@ -70,6 +70,7 @@ final class HoledLogs {
     private Void script() {
         Client client = simulation.addClient();
         client.onlyPing();
+        client.moveTo(1); // any other server would report the session through the log
         simulation.network().setDistance(STANDBY, 10 * MILLI);
         require(world.runTo(() -> isViewOfTwo() && client.isConnected(), 60 * SECOND), "there is no standby");
         runFor(2 * SECOND + world.some(SECOND));

@@ -118,6 +118,9 @@ final class Machine {
 
     /** How long the next checkpoint takes. */
     long checkpointNanos() {
+        if (overrides.checkpointNanos != 0) {
+            return overrides.checkpointNanos;
+        }
         boolean isSlow = config.hasBacklogs() && world.now() < config.calmNanos() && world.oneIn(4);
         return isSlow ? slowStateFor(world.random().nextLong(5 * World.SECOND)) : diskNanos();
     }

@@ -20,6 +20,9 @@ final class Overrides {
     /** How long a new process rehearses before it joins. */
     long warmUpNanos;
 
+    /** Unless 0, how long a checkpoint takes, whatever the log's fsyncs do. */
+    long checkpointNanos;
+
     Runnable beforeClosingMark = () -> {};
     /** If set, it receives fatal errors and the process lives on, like an embedded server. */
     FatalHandler fatal;

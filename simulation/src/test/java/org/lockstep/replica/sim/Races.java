@@ -102,10 +102,11 @@ final class Races {
         SimConfig config = SimConfig.scripted(number, 3, 1, FsyncPolicy.DURABLE, 2, 50 * MILLI);
         run(new Simulation(config, null), simulation -> {
             pass(simulation, SECOND);
-            simulation.machine(4).disk().stick(true);
+            simulation.machine(4).overrides.checkpointNanos = MILLI;
+            simulation.machine(4).setFsyncNanos(3 * SECOND);
             simulation.machine(3).kill(false);
             pass(simulation, 4 * SECOND);
-            simulation.machine(4).disk().stick(false);
+            simulation.machine(4).setFsyncNanos(0);
             simulation.machine(3).start();
         });
     }

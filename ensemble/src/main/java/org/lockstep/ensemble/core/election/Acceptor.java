@@ -55,6 +55,7 @@ public final class Acceptor {
         lostBase = record.report() != null && record.report().holdsBase() && !disk.reaches(record.report());
         if (record.accepted() != null) {
             context.electorate.accepted(record.accepted());
+            disk.takesPartIn(record.accepted());
             if (mayBeCut() || record.accepted().origin() == ViewRecord.Origin.RESTART_CUT) {
                 disk.acceptedCut(record.viewId()); // the record shows only the last acceptance
             }

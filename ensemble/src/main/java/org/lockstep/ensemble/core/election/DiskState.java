@@ -31,7 +31,7 @@ public final class DiskState {
     private boolean damaged;
     private boolean superseded;
     private long flushedMark;
-    private long stagingCutFor;
+    private long restartFor;
     private long acceptedCutFor;
     private final List<ViewRecord> staged;
     private AppliedSlots stable = AppliedSlots.NONE;
@@ -135,8 +135,12 @@ public final class DiskState {
 
     void beginStaging(ViewRecord view) {
         staged.removeIf(other -> isReplacedBy(other, view));
-        if (view.origin() == ViewRecord.Origin.RESTART_CUT) {
-            stagingCutFor = view.viewId();
+    }
+
+    /** This server is to be a member of {@code view}, or has accepted it. */
+    void takesPartIn(ViewRecord view) {
+        if (view.origin() == ViewRecord.Origin.RESTART || view.origin() == ViewRecord.Origin.RESTART_CUT) {
+            restartFor = view.viewId();
         }
     }
 
@@ -149,9 +153,9 @@ public final class DiskState {
         return acceptedCutFor == viewId;
     }
 
-    /** Whether a value of {@code viewId} that cuts the log is accepted or staged here, or is being staged. */
-    public boolean holdsCut(long viewId) {
-        return hasAcceptedCut(viewId) || stagingCutFor == viewId || !staged.isEmpty() && stagedCuts(viewId).findAny().isPresent();
+    /** Whether a restart in {@code viewId} is accepted or staged here, or is being staged. */
+    public boolean awaitsRestart(long viewId) {
+        return hasAcceptedCut(viewId) || restartFor == viewId || !staged.isEmpty() && stagedCuts(viewId).findAny().isPresent();
     }
 
     /** Where the values of {@code viewId} that are staged here cut the log of the view before. */

@@ -43,6 +43,12 @@ public final class Joining {
     /** This member is to be the source; {@code active} is its live view, or null. */
     public void onRequest(Message.TransferRequest request, ActiveView active) {
         boolean mayGive = context.self.equals(request.value().source()) && (active != null || mending.holdsAll(request.value()));
+        if (mayGive && active == null) {
+            if (refuses(request.value())) {
+                return;
+            }
+            disk.takesPartIn(request.value());
+        }
         boolean fromCopy = mayGive && isOnlyInCopy(request.value());
         boolean isOwn = request.joinerId() == context.self.serverId();
         if (fromCopy && !disk.holdsStaged(request.value())) {
@@ -77,6 +83,7 @@ public final class Joining {
         if (transfer.value().rankOf(context.self) < 0 || refuses(transfer.value())) {
             return;
         }
+        disk.takesPartIn(transfer.value());
         if (disk.holdsStaged(transfer.value())) {
             sayReady(transfer.ballot(), transfer.attempt(), transfer.value());
         } else if (mending.applies(transfer.value()) && !mending.isInVain()) {

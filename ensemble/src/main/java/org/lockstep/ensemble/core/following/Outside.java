@@ -33,7 +33,7 @@ public final class Outside {
     private final CurrentRole role;
     private final Links links;
     private final Probation probation;
-    private final BooleanSupplier awaitsCut;
+    private final BooleanSupplier awaitsRestart;
     private final Follower follower;
     private final Forwards forwards;
     private final DiskProbe probe;
@@ -53,12 +53,12 @@ public final class Outside {
     /**
      * {@code applied}: where the state machine stands; {@code stream}: the last that this process has used.
      *
-     * @param awaitsCut whether this process stages an undecided view that cuts the log. It then follows no member that
-     *     returns: if every state passed the cut and that view were decided, nobody could begin it.
+     * @param awaitsRestart whether this process stages an undecided restart. It then follows no member that
+     *     returns: if every state passed that restart's end and it were decided, nobody could begin it.
      */
     public Outside(Context context, CurrentRole role, AppliedSlots applied, long stream, Links links, Probation probation,
-            BooleanSupplier awaitsCut) {
-        this.awaitsCut = awaitsCut;
+            BooleanSupplier awaitsRestart) {
+        this.awaitsRestart = awaitsRestart;
         this.probation = probation;
         this.context = context;
         this.links = links;
@@ -169,7 +169,7 @@ public final class Outside {
             follower.leaveFeeder();
             follower.stopFetching();
             nearAt = Long.MIN_VALUE / 2;
-        } else if (awaitsCut.getAsBoolean()) {
+        } else if (awaitsRestart.getAsBoolean()) {
             follower.leaveFeeder();
         } else {
             follower.tick(decided);
@@ -312,7 +312,7 @@ public final class Outside {
     /** A learner that has nearly caught up, and whose disk answers, asks to be admitted; at once, if the members hear it. */
     private void askToJoin(ViewRecord decided) {
         bytesSinceJoinRequest = 0;
-        boolean isNear = follower.isNear() || awaitsCut.getAsBoolean() && hasLiveMember(decided);
+        boolean isNear = follower.isNear() || awaitsRestart.getAsBoolean() && hasLiveMember(decided);
         if (decided != null && !isNear) {
             links.lookWhileBehind(decided);
         }
@@ -324,8 +324,8 @@ public final class Outside {
         links.look(decided);
         if (probe.works()) {
             boolean ifNeeded = !probe.answers() || !links.areWhole() || isOnProbation(decided) || context.isWarmingUp; // rule P8
-            // While a cut is staged this process must not follow, so it could never reach the members' horizon.
-            Position applied = awaitsCut.getAsBoolean() ? null : follower.applied();
+            // While a restart is staged this process must not follow, so it could never reach the members' horizon.
+            Position applied = awaitsRestart.getAsBoolean() ? null : follower.applied();
             context.broadcast(new Message.JoinRequest(decided.viewId(), ifNeeded, applied));
         }
     }
@@ -356,7 +356,7 @@ public final class Outside {
     /** A message of a feeder; false: it is none. */
     public boolean onMessage(MemberId from, Message message, ViewRecord decided) {
         if (message instanceof Message.Feed feed) {
-            if (follower.isFromFeeder(from, feed.stream()) && !awaitsCut.getAsBoolean()) {
+            if (follower.isFromFeeder(from, feed.stream()) && !awaitsRestart.getAsBoolean()) {
                 long before = follower.stream();
                 follower.onFeed(feed, deliver);
                 pauseIfChanged(before);
@@ -365,7 +365,7 @@ public final class Outside {
                 }
             }
         } else if (message instanceof Message.Behind behind) {
-            if (follower.isFromFeeder(from, behind.stream()) && !awaitsCut.getAsBoolean()) {
+            if (follower.isFromFeeder(from, behind.stream()) && !awaitsRestart.getAsBoolean()) {
                 onBehind(decided);
             }
         } else if (message instanceof Message.Fenced fenced) {

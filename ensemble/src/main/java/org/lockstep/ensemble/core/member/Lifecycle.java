@@ -227,7 +227,7 @@ final class Lifecycle {
     }
 
     private void goOutside(AppliedSlots slots) {
-        outside = new Outside(context, role, slots, stream, new Links(context), probation, this::awaitsCut);
+        outside = new Outside(context, role, slots, stream, new Links(context), probation, this::awaitsRestart);
         handler = new OutOfView(context, this, outside, joining);
     }
 
@@ -263,8 +263,8 @@ final class Lifecycle {
         causes.exited(process);
     }
 
-    private boolean awaitsCut() {
-        return disk.holdsCut(decidedViewId() + 1);
+    private boolean awaitsRestart() {
+        return disk.awaitsRestart(decidedViewId() + 1);
     }
 
     /**
@@ -273,7 +273,7 @@ final class Lifecycle {
      */
     void ownBallotDecided(ViewRecord view) {
         if (view.lineage().drops(stable(), decidedViewId(), view.viewId())) {
-            context.broadcast(new Message.Decided(view));
+            view.members().forEach(member -> context.out.send(member.serverId(), new Message.Decided(view)));
             election.giveUp();
             handler.ownAttemptFailed();
         } else {
