@@ -31,6 +31,8 @@ readonly SOUND=(
     "standby  -DMODEL=cut"
     "restored -DMODEL=history"
     "copies   -DMODEL=history -DBALLOTS=2 -DRESTORES=3"
+    "holes    -DMODEL=holes"
+    "senders  -DMODEL=holes -DMEMBERS=3 -DINDEXES=1"
 )
 
 # Each planted error, the configuration in which it shows, and what it breaks.
@@ -87,6 +89,9 @@ readonly BUGS=(
     "RIVALS_SHARE_HISTORY         copies strayed"
     "YIELDS_TO_ONE_SERVER         copies overruled"
     "REPROPOSAL_BEGINS_HISTORY    copies divided"
+    "CHOOSES_BY_LAST_SLOT         holes  dropped"
+    "JOINS_BY_LAST_SLOT           holes  diverged"
+    "RESTORE_IGNORES_PROMISE      holes  dropped"
 )
 
 # What the sound model must be able to reach: else its soundness says nothing.
@@ -104,6 +109,9 @@ readonly GOALS=(
     "CHANGE_PROPOSED_AGAIN        voters reached"
     "CUT_FROM_COPY                standby reached -DBALLOTS=1"
     "NEWER_VIEW_MOVED_ASIDE       restored reached"
+    "HOLE_FILLED                  holes  reached"
+    "PROMISE_OUTDATES_RESTORE     holes  reached"
+    "HOLE_MOVES_DATA_ASIDE        holes  reached"
 )
 
 # What the assertions say, as spin repeats them.
@@ -120,6 +128,7 @@ declare -rA BROKEN=(
     [strayed]='^ *\(strayed==0\)'
     [overruled]='^ *\(overruled==0\)'
     [divided]='^ *\(divided==0\)'
+    [diverged]='^ *\(diverged==0\)'
     [reached]='^ *\(goal==0\)'
     [extra]='logged\[.*<=trim'
 )
