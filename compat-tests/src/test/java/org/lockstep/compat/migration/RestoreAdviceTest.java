@@ -1,9 +1,11 @@
 package org.lockstep.compat.migration;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Properties;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,75 @@ class RestoreAdviceTest {
 
         ensemble.recoverFrom(3);
         ensemble.assertAllHave("before1", "before2", "before3");
+    }
+
+    @Test
+    void aDiskThatWasReplacedBetweenTheCopiesIsNamedAndRecoveryHelps() throws Exception {
+        start(ServerOptions::withoutDemotions);
+        ensemble.copyInTurn(1);
+        ensemble.stop(1);
+        ensemble.wipe(1);
+        ensemble.start(1);
+        ensemble.copyInTurn(2, 3);
+        ensemble.kill(1, 2, 3);
+        ensemble.restore(1, 2, 3);
+        ensemble.launch(1, 2, 3);
+        assertAdvises(3, "The disk of server 1 has no vote", RECOVER + "on server 3");
+
+        ensemble.recoverFrom(3);
+        ensemble.assertAllHave("before1", "before2", "before3");
+    }
+
+    @Test
+    void aLateVoterWaitsIfMostOfItsVotersWereAddedAfterTheCopies() throws Exception {
+        ensemble = cleanup.closeLater(new CopiedEnsemble(Kind.LOCKSTEP, 7, 0, directory, each -> {}));
+        ensemble.embed(ensemble.all());
+        listFirstVoters(3, 1, 2, 3);
+        ensemble.start(1, 2, 3);
+        ensemble.write(1, "old");
+        ensemble.stop(3, 2, 1);
+        ensemble.copy(1, 2);
+        listFirstVoters(7, 1, 2, 3);
+        ensemble.start(ensemble.all());
+        ensemble.write(3, "lost");
+        ensemble.stop(ensemble.all());
+        ensemble.restore(1, 2);
+        ensemble.reboot(ensemble.all());
+        listFirstVoters(3, 1, 2);
+        ensemble.start(1, 2);
+        ensemble.write(1, "new");
+
+        ensemble.launch(3);
+        Await.logged(ensemble.server(3), "another history");
+        ensemble.assertHas(1, "old", "new");
+        assertFalse(ensemble.server(3).isServing());
+
+        ensemble.launch(4, 5, 6, 7);
+        ensemble.write(3, "second");
+        ensemble.assertHas(3, "old", "lost", "second");
+        ensemble.assertHas(1, "old", "new");
+        ensemble.assertMovedAside();
+
+        ensemble.stop(3, 4, 5, 6, 7);
+        ensemble.wipe(3);
+        listFirstVoters(3, 3);
+        ensemble.start(3);
+        ensemble.assertAllHave("old", "new");
+    }
+
+    /** Makes the files of these servers list only the first {@code count} voters. The last server's lists them all. */
+    private void listFirstVoters(int count, int... ids) {
+        Properties complete = ensemble.options(ensemble.all().length).config();
+        for (int id : ids) {
+            for (int voter : ensemble.all()) {
+                String key = "server." + voter;
+                if (voter <= count) {
+                    ensemble.options(id).set(key, complete.getProperty(key));
+                } else {
+                    ensemble.options(id).unset(key);
+                }
+            }
+        }
     }
 
     @Test

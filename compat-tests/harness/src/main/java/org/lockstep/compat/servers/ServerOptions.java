@@ -102,6 +102,12 @@ public final class ServerOptions {
         return this;
     }
 
+    /** Removes a key from zoo.cfg, so that its default applies. */
+    public ServerOptions unset(String key) {
+        config.remove(key);
+        return this;
+    }
+
     /** One more flag for the JVM, for example {@code -Djute.maxbuffer=4194304}. */
     public ServerOptions jvmFlag(String flag) {
         jvmFlags.add(flag);
