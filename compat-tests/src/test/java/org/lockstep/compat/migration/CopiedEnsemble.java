@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +42,7 @@ import org.lockstep.wire.OpCode;
 /** Server processes whose disks an operator copies and restores. Servers are named by their ids, from 1. */
 final class CopiedEnsemble implements AutoCloseable {
     static final int SESSION_MILLIS = 600_000;
+    static final String COPY = ".copy";
 
     private static final Duration RESTART_LIMIT = Duration.ofSeconds(30);
     private static final int BATCH_ZNODES = 20;
@@ -114,7 +116,7 @@ final class CopiedEnsemble implements AutoCloseable {
         }
     }
 
-    private int[] running() {
+    int[] running() {
         return IntStream.of(all()).filter(id -> server(id).isAlive()).toArray();
     }
 
@@ -152,9 +154,14 @@ final class CopiedEnsemble implements AutoCloseable {
     }
 
     void copy(int... ids) throws IOException {
+        copyAs(COPY, ids);
+    }
+
+    /** Copies each volume to a sibling whose name ends with {@code suffix}. */
+    void copyAs(String suffix, int... ids) throws IOException {
         for (int id : ids) {
             for (Path volume : volumes(id)) {
-                Command.runSlow("cp", "-a", "--sparse=always", volume.toString(), volume + ".copy");
+                Command.runSlow("cp", "-a", "--sparse=always", volume.toString(), volume + suffix);
             }
         }
     }
@@ -188,13 +195,18 @@ final class CopiedEnsemble implements AutoCloseable {
 
     /** Gives stopped servers their copies back, on machines that have rebooted. */
     void restore(int... ids) throws IOException {
+        putBack(COPY, ids);
+        reboot(ids);
+    }
+
+    /** Gives stopped servers the copies that {@link #copyAs} made, without a reboot. */
+    void putBack(String suffix, int... ids) throws IOException {
         wipe(ids);
         for (int id : ids) {
             for (Path volume : volumes(id)) {
-                Command.runSlow("cp", "-a", volume + ".copy", volume.toString());
+                Command.runSlow("cp", "-a", volume + suffix, volume.toString());
             }
         }
-        reboot(ids);
     }
 
     static List<Path> otherHistories(Path volume) throws IOException {
@@ -231,7 +243,7 @@ final class CopiedEnsemble implements AutoCloseable {
         });
     }
 
-    private static JuteWriter createRequest(String path) {
+    static JuteWriter createRequest(String path) {
         JuteWriter request = new JuteWriter().writeString(path).writeBuffer(new byte[ZNODE_BYTES]);
         request.writeInt(1).writeInt(ZooDefs.Perms.ALL).writeString("world").writeString("anyone");
         return request.writeInt(0);
@@ -244,7 +256,7 @@ final class CopiedEnsemble implements AutoCloseable {
     }
 
     /** The znodes that this server shows after a sync. */
-    private Set<String> read(int id) throws Exception {
+    Set<String> read(int id) throws Exception {
         return retry(id, () -> {
             try (RawClient client = RawClient.withSession(server(id).port(), SESSION_MILLIS)) {
                 client.call(OpCode.SYNC, new SyncRequest("/"));
@@ -350,6 +362,24 @@ final class CopiedEnsemble implements AutoCloseable {
         }
         start(survivor);
         start(IntStream.of(all()).filter(id -> id != survivor).toArray());
+    }
+
+    /** The same for a stopped ensemble, but no other server joins. An observer becomes a voter for this one start. */
+    void recoverAlone(int survivor) throws Exception {
+        Path zooCfg = server(survivor).logFile().resolveSibling("zoo.cfg");
+        String key = "server." + survivor;
+        String line = options(survivor).config().getProperty(key);
+        options(survivor).set(key, line.replace(":observer", ""));
+        try {
+            try (Writer out = Files.newBufferedWriter(zooCfg)) {
+                options(survivor).config().store(out, null);
+            }
+            Run report = zkServer(survivor, "recover", "--yes");
+            assertEquals(0, report.code(), report::toString);
+            start(survivor);
+        } finally {
+            options(survivor).set(key, line);
+        }
     }
 
     @Override
