@@ -54,7 +54,10 @@ enum Family {
 
     /** The same among the runs with restored or outdated disks. */
     static Family ofRestores(long seed) {
-        return pick(new Family[] {RESTORED_DISKS, RESTORED_DISKS, RESTORED_DISKS, OUTDATED_DISK, LYING_DISKS, RESTORE_SCRIPT}, ~seed);
+        return pick(
+                new Family[] {RESTORED_DISKS, RESTORED_DISKS, RESTORED_DISKS, OUTDATED_DISK, LYING_DISKS, RESTORE_SCRIPT
+                },
+                ~seed);
     }
 
     void run(long seed) {

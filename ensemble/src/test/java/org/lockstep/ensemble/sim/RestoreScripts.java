@@ -114,7 +114,9 @@ final class RestoreScripts {
         copies.restore(run);
     }
 
-    /** The standby has applied a slot that is missing from the middle of a member's log, and takes part in the start. */
+    /**
+     * The standby has applied a slot that is missing from the middle of a member's log, and takes part in the start.
+     */
     static void withHole(ScriptedRun run) {
         copyWithHole(run).restore(run);
     }
@@ -124,7 +126,10 @@ final class RestoreScripts {
         copyWithHole(run).restoreWithoutThird(run);
     }
 
-    /** Server 1 comes with newer data when the restored servers 2 and 3 have accepted their restart, so its ballot must decide that. */
+    /**
+     * Server 1 comes with newer data when the restored servers 2 and 3 have accepted their restart, so its ballot must
+     * decide that.
+     */
     static void decidedByLateServer(ScriptedRun run) {
         SimDisk second = run.node(2).disk().copy();
         SimDisk third = run.node(3).disk().copy();
@@ -156,7 +161,10 @@ final class RestoreScripts {
         }
     }
 
-    /** A member's state shows that the logs are outdated. The standby has more, and promises while that restore is staged. */
+    /**
+     * A member's state shows that the logs are outdated. The standby has more, and promises while that restore is
+     * staged.
+     */
     static void beforeLatePromise(ScriptedRun run) {
         makeStandby(run);
         Copies copies = Copies.take(run);
@@ -176,7 +184,10 @@ final class RestoreScripts {
         run.awaitView(1, 2);
     }
 
-    /** One copy has a hole, and the other is from before the slot that fills it. Returns when the standby has both slots. */
+    /**
+     * One copy has a hole, and the other is from before the slot that fills it. Returns when the standby has both
+     * slots.
+     */
     private static Copies copyWithHole(ScriptedRun run) {
         makeStandby(run);
         Copies early = Copies.take(run);
@@ -186,7 +197,9 @@ final class RestoreScripts {
         Copies copies = new Copies(early.first(), run.node(2).disk().copy(), early.acknowledged());
         run.simulation.clients().fallSilent();
         Position end = run.node(2).disk().lastPosition();
-        run.await("end of the copy at the standby", () -> run.node(3).applied().position().compareTo(end) >= 0);
+        run.await(
+                "end of the copy at the standby",
+                () -> run.node(3).applied().position().compareTo(end) >= 0);
         run.kill(1, 2);
         run.node(3).disk().replaceState(run.node(3).applied());
         run.simulation.network().heal();

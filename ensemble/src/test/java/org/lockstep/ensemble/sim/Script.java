@@ -53,7 +53,9 @@ enum Script implements Scenario {
     }
 
     static Script[] restores() {
-        return Stream.of(values()).filter(script -> script.name().startsWith("RESTORE_")).toArray(Script[]::new);
+        return Stream.of(values())
+                .filter(script -> script.name().startsWith("RESTORE_"))
+                .toArray(Script[]::new);
     }
 
     @Override

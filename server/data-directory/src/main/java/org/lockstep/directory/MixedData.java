@@ -37,9 +37,12 @@ final class MixedData {
 
     /** @throws DataDirectoryException if {@code directory} is marked */
     static void refuse(Path directory) {
-        copiesIn(directory).forEach(copy -> LOG.warn(
-                "{} is a data directory inside this server's own, and is not used. To start from it, stop the server and"
-                        + " put it in place of {} (docs/operations.md#replaced-data)", copy, directory));
+        copiesIn(directory)
+                .forEach(copy -> LOG.warn(
+                        "{} is a data directory inside this server's own, and is not used. To start from it, stop the server and"
+                                + " put it in place of {} (docs/operations.md#replaced-data)",
+                        copy,
+                        directory));
         if (Files.exists(directory.resolve(MARK))) {
             throw new DataDirectoryException(
                     Kind.UNUSABLE,

@@ -125,6 +125,7 @@ final class SessionOutages {
 
     private void blockMainLoop() {
         Machine machine = machines.get(0);
+        pass(2 * SECOND); // until its client counts as the only one
         machine.setFsyncNanos(2 * TIMEOUT_NANOS);
         boolean blocks = world.runTo(() -> !machine.process().isResponsive(), SECOND);
         machine.setFsyncNanos(0);

@@ -48,7 +48,9 @@ final class NewestDisk {
                 Trim.upTo(stable.index() < 0 ? Order.NONE : Order.of(stable), Roster.VOTERS_MAX));
     }
 
-    /** A state that has ended the view knows where it ends. The log may also have slots that were dropped before that. */
+    /**
+     * A state that has ended the view knows where it ends. The log may also have slots that were dropped before that.
+     */
     private static boolean outdates(AppliedSlots state, Base log) {
         return !state.isWithin(log.viewId(), log.trim()) || state.viewId() == log.viewId() && state.endsView();
     }
