@@ -8,7 +8,6 @@ import java.util.Set;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
-import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 
@@ -76,21 +75,7 @@ final class BranchChecker extends Checker {
                 && installed.viewId() > view.baseViewId()
                 && installed.viewId() < view.viewId()
                 && !node.disk().recover().damaged()
-                && !installed.lineage().differsAt(installed.viewId(), view.lineage())
-                && !hasReportedAndLosesNothing(node.disk(), view);
-    }
-
-    /** A voter can repair its log after it has reported, and then install a later view in which it has no writes. */
-    private static boolean hasReportedAndLosesNothing(SimDisk disk, ViewRecord view) {
-        History at = disk.sequence(disk.recover().last());
-        for (; at.position().viewId() >= view.baseViewId(); at = at.before) {
-            if (at.slot != null
-                    && (at.position().viewId() > view.baseViewId()
-                            || !view.trim().covers(Order.of(at.position())))) {
-                return false;
-            }
-        }
-        return disk.hasPromised() && disk.recover().acceptor().viewId() == view.viewId();
+                && !installed.lineage().differsAt(installed.viewId(), view.lineage());
     }
 
     @Override

@@ -115,6 +115,38 @@ final class RestoreScripts {
     }
 
     /**
+     * Each copy lacks slots of the other, and server 3 knows of the view that kept them all. The servers stop when one
+     * has fetched what it lacked.
+     */
+    static void stoppedAfterRepair(ScriptedRun run) {
+        run.kill(3);
+        run.awaitView(1, 2);
+        run.simulation.clients().spread(List.of(1, 2));
+        run.simulation.network().slowDown(1, 2, 50 * SimConfig.MILLI);
+        run.simulation.network().slowDown(2, 1, 50 * SimConfig.MILLI);
+        run.await("logs that differ", () -> !hasAllOf(run, 1, 2) && !hasAllOf(run, 2, 1));
+        run.kill(1, 2);
+        run.simulation.network().heal();
+        Copies copies = Copies.take(run);
+        run.start(1, 2);
+        run.awaitView(1, 2);
+        run.disconnect(3, 2);
+        run.start(3);
+        run.node(3).skipFeedsFor(SimConfig.SECOND);
+        run.runMillis(300);
+        run.simulation.network().heal();
+        copies.restore(run);
+        run.await("repair", () -> hasAllOf(run, 1, 2) || hasAllOf(run, 2, 1));
+        run.kill(1, 2, 3);
+        run.start(1, 2, 3);
+    }
+
+    private static boolean hasAllOf(ScriptedRun run, int serverId, int otherId) {
+        Trim other = run.node(otherId).disk().recover().last();
+        return run.node(serverId).disk().recover().last().reaches(other);
+    }
+
+    /**
      * The standby has applied a slot that is missing from the middle of a member's log, and takes part in the start.
      */
     static void withHole(ScriptedRun run) {

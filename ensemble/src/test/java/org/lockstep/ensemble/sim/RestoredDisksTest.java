@@ -53,6 +53,10 @@ class RestoredDisksTest {
                 Script.RESTORE_BESIDE_A_STANDBYS_PROMISE,
                 "without the report",
                 edit("election/Acceptor", "orOlderLog(report)", "report")),
+        INSTALL_HIDES_REPORTED_LOG(
+                Script.RESTORE_STOPPED_AFTER_REPAIR,
+                STUCK + "|without the report",
+                edit("member/Lifecycle", " && !election.hasPromised()", "")),
         ONLY_LAST_SLOT_COMPARED(
                 Script.RESTORE_WITH_HOLE,
                 MIXED + "|came before the proposal",

@@ -34,6 +34,7 @@ enum Script implements Scenario {
     RESTORE_IN_SAME_VIEW(3, DURABLE, RestoreScripts::inSameView),
     RESTORE_BESIDE_DROPPED_SLOTS(3, DURABLE, RestoreScripts::besideDroppedSlots),
     RESTORE_BESIDE_A_STANDBYS_PROMISE(3, DURABLE, RestoreScripts::besideAStandbysPromise),
+    RESTORE_STOPPED_AFTER_REPAIR(3, DURABLE, RestoreScripts::stoppedAfterRepair),
     RESTORE_BEHIND_LATER_VIEW(3, DURABLE, RestoreScripts::behindLaterView),
     RESTORE_BEHIND_FOLLOWER(3, DURABLE, RestoreScripts::behindFollower),
     RESTORE_WITH_HOLE(3, DURABLE, RestoreScripts::withHole),

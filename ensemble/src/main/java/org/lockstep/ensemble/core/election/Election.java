@@ -27,6 +27,11 @@ public final class Election {
         return acceptor.viewId();
     }
 
+    /** Whether this disk has promised a ballot in this election. */
+    public boolean hasPromised() {
+        return !acceptor.promised().equals(Ballot.NONE);
+    }
+
     public boolean coordinates() {
         return coordinator != null;
     }

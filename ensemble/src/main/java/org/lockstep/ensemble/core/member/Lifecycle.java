@@ -221,7 +221,8 @@ final class Lifecycle {
         goOutside(applied);
         outside.addEarlierWait(earlierWaitNanos);
         stall.tick(false);
-        if (decided != null && !disk.hasInstalled(decided)) {
+        // A restored log can become the base by a repair after its promise. Installing would hide the log that it reported.
+        if (decided != null && !disk.hasInstalled(decided) && !election.hasPromised()) {
             installOnDisk(decided, "the view was decided before this server restarted");
         }
     }
