@@ -4,7 +4,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
@@ -20,6 +19,7 @@ import org.lockstep.files.DirectoryLock;
 import org.lockstep.files.DiskSpace;
 import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.files.FileRestorer;
+import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.HeldFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -176,9 +176,7 @@ public final class FileCheck {
                 // The other way opens the file, and closing it would drop this process's lock on it.
                 file.setLastModified(nowMillis);
             } else {
-                FileTime now = FileTime.fromMillis(nowMillis);
-                Files.getFileAttributeView(file.toPath(), BasicFileAttributeView.class)
-                        .setTimes(now, now, null);
+                GuardedFiles.setTimes(file.toPath(), FileTime.fromMillis(nowMillis));
             }
         } catch (IOException e) {
             LOG.debug("Cannot set the time of {}", file, e);

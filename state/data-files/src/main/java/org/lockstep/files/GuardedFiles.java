@@ -6,6 +6,8 @@ import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.FileTime;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +135,19 @@ public final class GuardedFiles {
             boolean existed = Files.deleteIfExists(file);
             target.owner.forget(target.file);
             return existed;
+        });
+    }
+
+    /** Sets the modification and access times. On an overlay file system, that can give the file another inode. */
+    public static void setTimes(Path file, FileTime time) throws IOException {
+        Target target = targetOf(file);
+        target.change(() -> {
+            boolean wasOwn = target.owner.isOwn(target.file);
+            Files.getFileAttributeView(file, BasicFileAttributeView.class).setTimes(time, time, null);
+            if (wasOwn) {
+                target.owner.identifyAgain(target.file);
+            }
+            return file;
         });
     }
 

@@ -88,7 +88,12 @@ public final class OwnFiles {
     }
 
     private void adoptAll(Path directory) {
-        list(directory).forEach(file -> adopt(file, identify(file, file)));
+        list(directory).forEach(this::identifyAgain);
+    }
+
+    /** Takes whatever has this name now as the server's own. */
+    synchronized void identifyAgain(Path file) {
+        adopt(file, identify(file, file));
     }
 
     private static List<Path> list(Path directory) {
@@ -194,7 +199,7 @@ public final class OwnFiles {
         return Objects.equals(keyOf(root), roots.get(root));
     }
 
-    private boolean isOwn(Path file) {
+    synchronized boolean isOwn(Path file) {
         Identity identity = mapOf(file).get(file);
         return identity != null && identity.key.equals(keyOf(file));
     }
@@ -266,7 +271,7 @@ public final class OwnFiles {
         phase = Phase.CLOSING;
         for (Path file : List.copyOf(tables.keySet())) {
             if (isOwn(file)) {
-                adopt(file, identify(file, file));
+                identifyAgain(file);
             }
         }
     }
