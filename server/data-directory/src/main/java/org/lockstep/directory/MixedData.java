@@ -48,8 +48,8 @@ final class MixedData {
                     Kind.UNUSABLE,
                     "the data of this server was replaced only in part while it was running, and " + directory
                             + " still has files that it was writing; nothing was changed. With the server stopped, move"
-                            + " that directory away and put the copy in its place"
-                            + " (docs/operations.md#replaced-data)");
+                            + " that directory away and put the copy in its place. To start from its files as they are,"
+                            + " delete " + MARK + " there instead (docs/operations.md#replaced-data)");
         }
     }
 
