@@ -46,6 +46,16 @@ public record Lineage(List<History> histories) {
             long last = after.index() < 0 ? Order.NONE : Order.of(after);
             return state.isWithin(after.viewId(), trim == null ? Trim.upTo(last, Roster.VOTERS_MAX) : trim);
         }
+
+        /** A restored log can have slots that an earlier view dropped, and that a state has therefore skipped. */
+        boolean revivesSlotsSkippedBy(AppliedSlots state, long knownViewId) {
+            boolean hasEndedEarlier =
+                    state.endsView() && state.viewId() == after.viewId() && knownViewId > state.viewId();
+            return loss == Loss.RESTORE
+                    && trim != null
+                    && hasEndedEarlier
+                    && !state.equals(new AppliedSlots(state.viewId(), trim, true));
+        }
     }
 
     public Lineage {
@@ -79,13 +89,15 @@ public record Lineage(List<History> histories) {
 
     /**
      * Whether a view after {@code afterViewId}, and up to {@code upToViewId}, has dropped any of the {@code stable}
-     * slots. The loss of unsynced writes does not count, because it needs no restored disk.
+     * slots, or has put others before them. The loss of unsynced writes does not count, because it needs no restored
+     * disk.
      */
     public boolean drops(AppliedSlots stable, long afterViewId, long upToViewId) {
         for (History history : histories) {
             long first = history.firstViewId();
             boolean isInRange = first > Math.max(afterViewId, stable.viewId()) && first <= upToViewId;
-            if (isInRange && history.loss() != Loss.UNSYNCED && !history.keeps(stable)) {
+            boolean differs = !history.keeps(stable) || history.revivesSlotsSkippedBy(stable, afterViewId);
+            if (isInRange && history.loss() != Loss.UNSYNCED && differs) {
                 return true;
             }
         }

@@ -1,10 +1,10 @@
 package org.lockstep.ensemble.sim;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
@@ -20,7 +20,9 @@ final class BranchChecker extends Checker {
     private final Set<ViewRecord> earlierViews;
     private final Map<ViewRecord, Long> bases = new HashMap<>();
     private final Map<Promiser, History> promised = new HashMap<>();
-    private final Map<Ballot, List<History>> received = new HashMap<>();
+    /** By server. A crash can take what a standby had applied, so a later process's promise replaces the earlier. */
+    private final Map<Ballot, Map<Integer, History>> received = new HashMap<>();
+
     /** For each restart, the states of the voters whose promises its coordinator had before it proposed it. */
     private final Map<ViewRecord, List<History>> mustKeep = new HashMap<>();
 
@@ -52,15 +54,17 @@ final class BranchChecker extends Checker {
         if (promise.accepted() != null) {
             mustKeep.putIfAbsent(promise.accepted(), List.of());
         }
-        received.computeIfAbsent(promise.ballot(), first -> new ArrayList<>())
-                .add(promised.getOrDefault(new Promiser(from, promise.ballot()), History.EMPTY));
+        received.computeIfAbsent(promise.ballot(), first -> new TreeMap<>())
+                .put(from.serverId(), promised.getOrDefault(new Promiser(from, promise.ballot()), History.EMPTY));
     }
 
     @Override
     void onAccept(Message.Accept accept, long upNanos) {
         ViewRecord view = accept.value();
         if (isDurable && view.origin() != ViewRecord.Origin.SURVIVORS) {
-            mustKeep.putIfAbsent(view, List.copyOf(received.getOrDefault(accept.ballot(), List.of())));
+            mustKeep.putIfAbsent(
+                    view,
+                    List.copyOf(received.getOrDefault(accept.ballot(), Map.of()).values()));
         }
         require(
                 !view.isRestore() || view.voters().stream().noneMatch(voter -> isAbsentWithMore(voter, view)),

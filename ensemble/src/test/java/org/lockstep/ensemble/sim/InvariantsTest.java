@@ -51,7 +51,7 @@ class InvariantsTest {
         INSTALLS_ADVANCE(
                 "is installed over",
                 "member/Lifecycle",
-                "!disk.hasInstalled(decided)) {",
+                "!disk.hasInstalled(decided) && !election.hasPromised()) {",
                 "decided.memberOf(context.self) != null) { install(decided, context.self, Effect.Base.LOG, null);");
 
         private final String message;

@@ -28,7 +28,7 @@ class LateSlotTest {
     }
 
     private static void run() {
-        ScriptedRun run = new ScriptedRun(1, 3, FsyncPolicy.DURABLE, PlantedBug.NONE);
+        ScriptedRun run = new ScriptedRun(1, 3, 0, FsyncPolicy.DURABLE, PlantedBug.NONE);
         run.kill(3);
         run.awaitView(1, 2);
         run.disconnect(1, 2);

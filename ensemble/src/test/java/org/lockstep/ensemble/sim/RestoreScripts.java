@@ -8,6 +8,8 @@ import org.lockstep.ensemble.core.ViewRecord;
 
 /** The {@link Script}s in which servers 1 and 2 go back to copies of their disks. */
 final class RestoreScripts {
+    private static final int UNUSED_SESSION = 1000;
+
     private RestoreScripts() {}
 
     private record Copies(SimDisk first, SimDisk second, History acknowledged) {
@@ -98,6 +100,37 @@ final class RestoreScripts {
         if (!view.isRestore() || !decided.reaches(view.trim())) {
             throw new SimulationFailure("dropped slots beyond " + decided + " are back in " + view);
         }
+    }
+
+    /**
+     * The same two views later, when no voter knows any more what was dropped. The observer has skipped a slot of
+     * server 3, and comes late.
+     */
+    static void ofSkippedSlot(ScriptedRun run) {
+        Copies copies = Copies.take(run);
+        changeView(run);
+        run.disconnect(4, 3);
+        run.runMillis(1000);
+        run.simulation.clients().fallSilent();
+        run.runMillis(200);
+        run.simulation.network().cut(3, 1);
+        run.simulation.network().cut(3, 2);
+        run.node(3).request(Payload.request(UNUSED_SESSION, 1, false));
+        run.runMillis(5);
+        run.node(1).request(Payload.request(UNUSED_SESSION + 1, 1, false));
+        run.node(1).request(Payload.request(UNUSED_SESSION + 1, 2, false));
+        run.runMillis(5);
+        run.kill(3);
+        run.awaitView(1, 2);
+        changeView(run);
+        run.node(4).disk().replaceState(run.node(4).applied());
+        run.kill(4);
+        run.simulation.network().heal();
+        run.node(3).skipFeedsFor(SimConfig.SECOND);
+        run.start(3);
+        run.runMillis(200);
+        copies.restore(run);
+        run.await("view after the restore", () -> run.node(3).view() != null);
     }
 
     /** The newest log is that of server 3, which has promised as a standby before its state was written. */

@@ -49,6 +49,8 @@ class RestoredDisksTest {
                 Script.RESTORE_BESIDE_DROPPED_SLOTS,
                 "dropped slots",
                 edit("election/NewestDisk", "isTrimKnown ?", "false ?")),
+        SKIPPED_SLOT_NOT_NOTICED(
+                Script.RESTORE_OF_SKIPPED_SLOT, MIXED, edit("Lineage", "&& hasEndedEarlier", "&& false")),
         STANDBY_HIDES_ITS_LOG(
                 Script.RESTORE_BESIDE_A_STANDBYS_PROMISE,
                 "without the report",

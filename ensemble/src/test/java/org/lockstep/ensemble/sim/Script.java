@@ -34,6 +34,7 @@ enum Script implements Scenario {
     RESTORE_IN_SAME_VIEW(3, DURABLE, RestoreScripts::inSameView),
     RESTORE_BESIDE_DROPPED_SLOTS(3, DURABLE, RestoreScripts::besideDroppedSlots),
     RESTORE_BESIDE_A_STANDBYS_PROMISE(3, DURABLE, RestoreScripts::besideAStandbysPromise),
+    RESTORE_OF_SKIPPED_SLOT(3, 1, DURABLE, RestoreScripts::ofSkippedSlot),
     RESTORE_STOPPED_AFTER_REPAIR(3, DURABLE, RestoreScripts::stoppedAfterRepair),
     RESTORE_BEHIND_LATER_VIEW(3, DURABLE, RestoreScripts::behindLaterView),
     RESTORE_BEHIND_FOLLOWER(3, DURABLE, RestoreScripts::behindFollower),
@@ -44,11 +45,17 @@ enum Script implements Scenario {
     RESTORE_OF_DIFFERENT_AGES(3, DURABLE, RestoreScripts::ofDifferentAges);
 
     private final int voters;
+    private final int observers;
     private final FsyncPolicy policy;
     private final Consumer<ScriptedRun> steps;
 
     Script(int voters, FsyncPolicy policy, Consumer<ScriptedRun> steps) {
+        this(voters, 0, policy, steps);
+    }
+
+    Script(int voters, int observers, FsyncPolicy policy, Consumer<ScriptedRun> steps) {
         this.voters = voters;
+        this.observers = observers;
         this.policy = policy;
         this.steps = steps;
     }
@@ -66,7 +73,7 @@ enum Script implements Scenario {
 
     @Override
     public Simulation.Result run(long seed, PlantedBug bug) {
-        ScriptedRun run = new ScriptedRun(seed, voters, policy, bug);
+        ScriptedRun run = new ScriptedRun(seed, voters, observers, policy, bug);
         steps.accept(run);
         run.awaitRecovery();
         return run.simulation.result();

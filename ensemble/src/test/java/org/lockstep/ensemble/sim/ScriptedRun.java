@@ -17,9 +17,9 @@ final class ScriptedRun {
     private final SimConfig config;
 
     /** Returns once the first view has served for a moment. */
-    ScriptedRun(long seed, int voters, FsyncPolicy policy, PlantedBug bug) {
+    ScriptedRun(long seed, int voters, int observers, FsyncPolicy policy, PlantedBug bug) {
         int barrierEvery = policy == FsyncPolicy.WRITE_BARRIER ? 2 : Integer.MAX_VALUE;
-        config = SimConfig.sound(seed, voters, 0, policy)
+        config = SimConfig.sound(seed, voters, observers, policy)
                 .withBug(bug)
                 .withLoad(new SimConfig.Load(20 * MILLI, 1, barrierEvery, 8));
         simulation = new Simulation(config);
