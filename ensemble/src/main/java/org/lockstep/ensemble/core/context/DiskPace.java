@@ -5,8 +5,9 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.time.StallTimer;
 
 /**
- * How long this server waits for its own disk: now, and usually, which is the median of its last few waits. It affects
- * only liveness and speed.
+ * How long this server waits for its own disk: now, and usually, which is the median of its last few waits. All disks
+ * can become slow at once, so other servers are judged by the slowest of the usual wait, the last one and the current
+ * one. It affects only liveness and speed.
  */
 @NullMarked
 public final class DiskPace {
@@ -29,6 +30,8 @@ public final class DiskPace {
     private final StallTimer stall;
     private final StallTimer fsync;
     private int next;
+    private long lastNanos;
+    private long inFlightNanos;
     private long storedUpTo;
     private long flushedUpTo;
 
@@ -67,12 +70,19 @@ public final class DiskPace {
 
     /** Whether a record or a flush of the whole log has waited for too long. */
     public boolean isStuck() {
-        return stall.nanos() > slowTimeoutNanos();
+        return stall.nanos() > slowTimeoutAt(recentNanos());
+    }
+
+    /** The log's current fsync has taken this long so far; 0 if there is none. */
+    public void waiting(long waitedNanos) {
+        inFlightNanos = Math.max(0, waitedNanos - TICK_NANOS);
     }
 
     /** An fsync has completed after this long, by {@link Context#awake}. */
     public void finished(long waitedNanos) {
         long nanos = Math.max(0, waitedNanos - TICK_NANOS);
+        lastNanos = nanos;
+        waiting(0);
         if (samples[next] != nanos) {
             samples[next] = nanos;
             System.arraycopy(samples, 0, sorted, 0, SAMPLES);
@@ -85,7 +95,20 @@ public final class DiskPace {
         return sorted[SAMPLES / 2];
     }
 
-    /** For how long a view change would stop writes because of this disk. A shorter pause is better waited out. */
+    private long recentNanos() {
+        return Math.max(usualNanos(), lastNanos);
+    }
+
+    private long currentNanos() {
+        return Math.max(recentNanos(), inFlightNanos);
+    }
+
+    /** Whether a view change would now stop writes for longer than a member can be silent without having failed. */
+    public boolean isViewChangeTooCostly() {
+        return WAITS_PER_VIEW_CHANGE * currentNanos() > context.options.failureTimeoutNanos();
+    }
+
+    /** For how long a view change usually stops writes because of this disk. A shorter pause is better waited out. */
     public long viewChangeNanos() {
         return WAITS_PER_VIEW_CHANGE * usualNanos();
     }
@@ -95,8 +118,12 @@ public final class DiskPace {
         return viewChangeNanos() + COMMIT_NANOS_TOLERATED;
     }
 
-    /** How long a disk may make no progress: {@code slowTimeout}, unless this server's disk usually needs as long. */
+    /** How long another disk may make no progress: {@code slowTimeout}, unless this server's needs as long. */
     public long slowTimeoutNanos() {
-        return Math.max(context.options.slowTimeoutNanos(), WAITS_PER_SLOW_TIMEOUT * usualNanos());
+        return slowTimeoutAt(currentNanos());
+    }
+
+    private long slowTimeoutAt(long fsyncNanos) {
+        return Math.max(context.options.slowTimeoutNanos(), WAITS_PER_SLOW_TIMEOUT * fsyncNanos);
     }
 }

@@ -94,9 +94,9 @@ public final class HealthMonitor {
     }
 
     void tick() {
+        context.diskPace.waiting(view.fsyncWaitNanos());
         nextSlot.tick();
         watchHeartbeats();
-        boolean isOwnDiskStuck = fsyncStallNanos(view.me()) > context.diskPace.slowTimeoutNanos();
         for (int rank = 0; rank < members.length; rank++) {
             if (rank != view.me()) {
                 Observation seen = member(rank);
@@ -105,8 +105,7 @@ public final class HealthMonitor {
                 seen.deafNanos = deafNanos(rank);
                 seen.winsOwnLink = links.winsAgainstThis(rank);
                 seen.holdsSlotNanos = nextSlot.heldUpNanos(rank);
-                long fsyncStallNanos = fsyncStallNanos(rank);
-                seen.fsyncStallNanos = isOwnDiskStuck ? 0 : fsyncStallNanos;
+                seen.fsyncStallNanos = fsyncStallNanos(rank);
                 seen.applyStallNanos = applyStallNanos(rank);
             }
         }
@@ -176,6 +175,9 @@ public final class HealthMonitor {
         for (int rank = 0; rank < members.length; rank++) {
             context.lagMeter.observe(view.serverId(rank), view.record(), member(rank));
             nextSlot.observeLag(rank, member(rank));
+            if (rank != view.me() && context.diskPace.isViewChangeTooCostly()) {
+                member(rank).baseline = null;
+            }
         }
         for (int serverId : context.electorate.voterIds()) {
             if (view.record().memberOn(serverId) == null && context.peers.hears(serverId)) {

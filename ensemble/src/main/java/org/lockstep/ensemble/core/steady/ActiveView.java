@@ -284,6 +284,12 @@ public final class ActiveView {
         progress();
     }
 
+    /** For how long this member has waited for the fsync that is being timed; 0 if there is none. */
+    public long fsyncWaitNanos() {
+        boolean waits = policy.isLazy() ? flushAskedUpTo > table.flushedMarks()[me] : timedRank >= 0;
+        return waits ? context.awake.now() - fsyncRequestedAt : 0;
+    }
+
     /** Lazy policies: the stable order up to here is on this member's medium. */
     public void onFlushed(long upTo) {
         table.raiseFlushed(me, upTo);

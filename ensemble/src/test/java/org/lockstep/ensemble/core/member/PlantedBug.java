@@ -122,6 +122,7 @@ public enum PlantedBug {
     CUT_IGNORES_STANDBY(edit("election/RestartReports", "return progress.applied();", "return Order.NONE;")),
     /** A cut is accepted although its source has followed a returning member past it. */
     SOURCE_PASSES_CUT(
+            edit("member/Lifecycle", "return disk.awaitsRestart(decidedViewId() + 1)", "return false"),
             edit("election/Acceptor", "accept.value().origin() == ViewRecord.Origin.RESTART_CUT", "false"),
             edit("election/Coordinator", "serverId != value().source().serverId()", "false")),
     /** A cut goes ahead although a member has returned with the writes that it drops. */
@@ -142,7 +143,7 @@ public enum PlantedBug {
     RELAPSED_SPARE_REFUSED(edit("following/Outside", "if (probe.works())", "if (probe.works() && probation.reason() != StandbyReason.RELAPSED)")),
     LOW_DISK_STAYS_MEMBER(edit("context/LagReports", "context.lowDisk.leavesView()", "false")),
     /** A member is demoted after a short pause, however long a view change takes. */
-    VIEW_CHANGES_ARE_FREE(edit("context/DiskPace", "WAITS_PER_VIEW_CHANGE * usualNanos()", "0")),
+    VIEW_CHANGES_ARE_FREE(edit("context/DiskPace", "int WAITS_PER_VIEW_CHANGE = 5", "int WAITS_PER_VIEW_CHANGE = 0")),
     /** A coordinator gives up after a fixed time, even on a server that the view needs. */
     FIXED_DEADLINES(
             edit("election/Coordinator", "!context.peers.hearsMajority()", "true"),
