@@ -107,6 +107,18 @@ spec:
   {{- end }}
   resources:
     requests: {storage: {{ $storage.size | default "20Gi" }}}
+{{- /* A single server's restart causes no gap, and a short grace period is needed for the restart itself. */}}
+{{- if and (gt (int .Values.replicas) 1) (ge (.Values.terminationGracePeriodSeconds | default 3600 | int) 60) }}
+---
+# Makes the servers' preStop hook pause.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-backup-pause
+  labels: {{- include "lockstep.labels" . | nindent 4 }}
+data:
+  enabled: "true"
+{{- end }}
 {{- if .Values.metrics.enabled }}
 ---
 apiVersion: v1

@@ -11,7 +11,7 @@ spec:
   # No server of a new ensemble is ready before all of them run.
   podManagementPolicy: Parallel
   {{- if include "lockstep.hasBackup" . }}
-  # The backup must find a restarted server before the last old one stops, and DNS may keep its old address for 30 s.
+  # For pods whose preStop hook does not pause for the backup. Before Kubernetes 1.34, Parallel makes an update ignore this.
   minReadySeconds: 20
   {{- end }}
   selector:
@@ -76,7 +76,12 @@ spec:
           lifecycle:
             preStop:
               exec:
-                command: [/wait-until-stoppable.sh, {{ include "lockstep.adminScheme" . }}, {{ $name }}-ready.{{ include "lockstep.domain" . }}]
+                # The backup must find a restarted server before the last old one stops, and DNS may keep its old address for 30 s.
+                # A file turns the pause on, so that enabling backups restarts no server.
+                command:
+                  - /bin/bash
+                  - -c
+                  - '[ ! -e /run/backup-pause/enabled ] || sleep 20; exec /wait-until-stoppable.sh {{ include "lockstep.adminScheme" . }} {{ $name }}-ready.{{ include "lockstep.domain" . }}'
           startupProbe:
             httpGet: {path: /health/live, port: admin{{ $scheme }}}
             periodSeconds: 2
@@ -99,6 +104,7 @@ spec:
             - {name: tmp, mountPath: /tmp}
             - {name: conf, mountPath: /conf}
             - {name: chart, mountPath: /chart, readOnly: true}
+            - {name: backup-pause, mountPath: /run/backup-pause, readOnly: true}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -111,6 +117,8 @@ spec:
         - {name: conf, emptyDir: {}}
         - name: chart
           configMap: {name: {{ $name }}}
+        - name: backup-pause
+          configMap: {name: {{ $name }}-backup-pause, optional: true}
         - name: super
           secret: {secretName: {{ include "lockstep.superSecret" . | quote }}, defaultMode: 288}
         {{- with .Values.extraVolumes }}

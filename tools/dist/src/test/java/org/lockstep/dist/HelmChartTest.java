@@ -78,7 +78,7 @@ class HelmChartTest {
         assertEquals("8Gi", set.text(CONTAINER + "resources/limits/memory"));
         assertEquals("1Ti", set.text("spec/volumeClaimTemplates/0/spec/resources/requests/storage"));
         assertEquals("HTTPS", set.text(CONTAINER + "readinessProbe/httpGet/scheme"));
-        assertEquals("https", set.text(CONTAINER + "lifecycle/preStop/exec/command/1"));
+        assertTrue(set.text(CONTAINER + "lifecycle/preStop/exec/command/2").contains("stoppable.sh https zk-"));
         assertEquals("1000000", set.text(POD + "terminationGracePeriodSeconds"));
         assertFalse(set.at(POD + "securityContext/runAsUser").exists());
         assertEquals("b", set.named(CONTAINER + "env", "A").text("value"));
@@ -164,6 +164,37 @@ class HelmChartTest {
         Node claim = Node.ofKind(objects, "PersistentVolumeClaim");
         assertEquals("1Ti", claim.text("spec/resources/requests/storage"));
         assertEquals("slow", claim.text("spec/storageClassName"));
+    }
+
+    /** Kubernetes before 1.34 ignores {@code minReadySeconds} in this StatefulSet's updates. */
+    @Test
+    void theServersPauseForTheBackupBeforeTheyStop() throws Exception {
+        String values = "superUser: {existingSecret: mine}, backup: {enabled: %s}%s";
+        List<Node> objects = Node.parse(render(values.formatted(true, "")));
+        Node set = Node.ofKind(objects, "StatefulSet");
+        String mount = set.named(CONTAINER + "volumeMounts", "backup-pause").text("mountPath");
+        assertEquals(
+                "[ ! -e " + mount + "/enabled ] || sleep 20;"
+                        + " exec /wait-until-stoppable.sh http zk-lockstep-ready.test.svc.cluster.local",
+                set.text(CONTAINER + "lifecycle/preStop/exec/command/2"));
+        Node volume = set.named(POD + "volumes", "backup-pause");
+        assertEquals("true", volume.text("configMap/optional"));
+        assertEquals(List.of(volume.text("configMap/name")), pauses(objects));
+
+        List<Node> without = Node.parse(render(values.formatted(false, "")));
+        assertEquals(List.of(), pauses(without));
+        assertEquals(
+                set.at("spec/template"),
+                Node.ofKind(without, "StatefulSet").at("spec/template"),
+                "enabling backups restarts no server");
+        for (String exception : List.of(", replicas: 1", ", terminationGracePeriodSeconds: 30")) {
+            assertEquals(List.of(), pauses(Node.parse(render(values.formatted(true, exception)))));
+        }
+    }
+
+    private static List<String> pauses(List<Node> objects) {
+        return names(Node.allOfKind(objects, "ConfigMap").stream()
+                .filter(map -> map.at("data/enabled").exists()));
     }
 
     @Test
