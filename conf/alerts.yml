@@ -270,12 +270,19 @@ groups:
           description: "Clients and servers that check it cannot reconnect. Renew it before you restart any server; `lockstep doctor` names it."
           runbook: docs/troubleshooting.md#a-certificate-expires
       # From `lockstep backup --metrics`, which needs a job of its own. A dead backup exports nothing, so its last value
-      # is kept for a day, and from then on for as long as its target is down.
+      # is kept for a day, and from then on for as long as its target is down or its namespace has an ensemble.
+      # To retire a backup, remove its target, and put its job in place of "retired".
+      # A backup that never ran counts as 0, if its job is lockstep-backup or that of an ensemble with -backup.
       - record: job:lockstep_backup_restorable_timestamp_seconds:max
         expr: >-
           max by (job, namespace) (lockstep_backup_restorable_timestamp_seconds)
           or max by (job, namespace) (last_over_time(lockstep_backup_restorable_timestamp_seconds[1d]))
           or (last_over_time(job:lockstep_backup_restorable_timestamp_seconds:max[1d]) and on (job, namespace) up == 0)
+          or (last_over_time(job:lockstep_backup_restorable_timestamp_seconds:max{job!~"retired"}[1d])
+          and on (namespace) job:lockstep_serving:sum)
+          or max by (job, namespace) (up{job=~".*lockstep-backup"} == 0)
+          or max by (job, namespace) (label_replace(up == 0, "ensemble", "$1", "job", "(.+)-backup")
+          and on (ensemble, namespace) label_replace(job:lockstep_serving:sum, "ensemble", "$1", "job", "(.+?)(-servers)?"))
       - alert: BackupTooOld
         expr: time() - job:lockstep_backup_restorable_timestamp_seconds:max > 300
         for: 5m

@@ -682,7 +682,7 @@ tests:
               summary: "The backup zk-backup cannot restore recent writes"
               description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
               runbook: docs/troubleshooting.md#the-backup-is-too-old
-  - name: the target of a backup is removed
+  - name: a backup is removed together with its ensemble
     interval: 1m
     input_series:
       - {series: 'up{job="zk-backup", instance="a"}', values: 1x9 stale}
@@ -697,9 +697,53 @@ tests:
               description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
               runbook: docs/troubleshooting.md#the-backup-is-too-old
       - {eval_time: 25h, alertname: BackupTooOld, exp_alerts: []}
-  - name: no backup has ever run
+  - name: the target of a backup vanishes beside a running ensemble, and another is retired
     interval: 1m
     input_series:
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x1500}
+      - {series: 'lockstep_backup_restorable_timestamp_seconds{job="zk-backup", instance="a"}', values: 0+60x9 stale}
+      - {series: 'lockstep_backup_restorable_timestamp_seconds{job="retired", instance="a"}', values: 0+60x9 stale}
+    alert_rule_test:
+      - eval_time: 25h
+        alertname: BackupTooOld
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk-backup}
+            exp_annotations:
+              summary: "The backup zk-backup cannot restore recent writes"
+              description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
+              runbook: docs/troubleshooting.md#the-backup-is-too-old
+  - name: backups that never ran
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x30}
+      - {series: 'lockstep_serving{job="locks-servers", namespace="n", instance="a"}', values: 1x30}
+      - {series: 'up{job="lockstep-backup", instance="a"}', values: 0x30}
       - {series: 'up{job="zk-backup", instance="a"}', values: 0x30}
+      - {series: 'up{job="locks-backup", namespace="n", instance="a"}', values: 0x30}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: BackupTooOld
+        exp_alerts:
+          - exp_labels: {severity: warning, job: lockstep-backup}
+            exp_annotations:
+              summary: "The backup lockstep-backup cannot restore recent writes"
+              description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
+              runbook: docs/troubleshooting.md#the-backup-is-too-old
+          - exp_labels: {severity: warning, job: zk-backup}
+            exp_annotations:
+              summary: "The backup zk-backup cannot restore recent writes"
+              description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
+              runbook: docs/troubleshooting.md#the-backup-is-too-old
+          - exp_labels: {severity: warning, job: locks-backup, namespace: n}
+            exp_annotations:
+              summary: "The backup n/locks-backup cannot restore recent writes"
+              description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
+              runbook: docs/troubleshooting.md#the-backup-is-too-old
+  - name: an ensemble without backups, beside another program's backup
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_serving{job="zk", instance="a"}', values: 1x30}
+      - {series: 'up{job="zk", instance="b"}', values: 0x30}
+      - {series: 'up{job="mysql-backup", instance="a"}', values: 0x30}
     alert_rule_test:
       - {eval_time: 30m, alertname: BackupTooOld, exp_alerts: []}

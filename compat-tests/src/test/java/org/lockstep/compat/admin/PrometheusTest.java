@@ -86,7 +86,7 @@ class PrometheusTest {
                 scrape_configs:
                   - job_name: zk
                     static_configs: [{targets: [%s]}]
-                  - job_name: backup
+                  - job_name: lockstep-backup
                     static_configs: [{targets: ["%s"]}]
                 """.formatted(CONF.resolve("alerts.yml"), targets, backupMetrics));
     }
@@ -170,7 +170,8 @@ class PrometheusTest {
         assertTrue(rules.size() >= 15, rules.toString());
         for (String rule : rules) {
             // A rule itself has no value as long as all is well. AlertRulesTest checks its logic.
-            List<String> selectors = SELECTOR.matcher(rule.replaceAll("\\b(by|on|group_left) ?\\(.*?\\)|(?<![\\w:])(and|or|unless|sum|max) ", " "))
+            String withoutArguments = rule.replaceAll(", \"[^\"]*\"", "");
+            List<String> selectors = SELECTOR.matcher(withoutArguments.replaceAll("\\b(by|on|group_left) ?\\(.*?\\)|(?<![\\w:])(and|or|unless|sum|max) ", " "))
                     .results().map(MatchResult::group).toList();
             assertTrue(!selectors.isEmpty(), rule);
             for (String selector : selectors) {
