@@ -1,12 +1,15 @@
 package org.lockstep.zkfiles.io;
 
 import java.io.PrintStream;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
-/** A bar on a terminal; elsewhere a line for every tenth. One thread at a time. */
+/** A bar on a terminal; elsewhere a line now and then. One thread at a time. */
 public final class Progress {
     private static final int WIDTH = 30;
     private static final int PERCENT = 100;
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Consumer<String> out;
     private final int stepPercent;
@@ -24,7 +27,9 @@ public final class Progress {
     /** For a tool that was called by a person or a script: on standard error. */
     public static Progress ofTerminal() {
         PrintStream terminal = System.err;
-        return System.console() == null ? lines(terminal::println) : new Progress(text -> {
+        String known = System.getProperty("lockstep.terminal"); // some JDKs have a console without a terminal
+        boolean isTerminal = known == null ? System.console() != null : Boolean.parseBoolean(known);
+        return !isTerminal ? sparse(terminal::println, System::nanoTime) : new Progress(text -> {
             terminal.print("\r" + text);
             terminal.flush();
         }, 1);
@@ -33,6 +38,17 @@ public final class Progress {
     /** Hands a line to {@code out} for every tenth. */
     public static Progress lines(Consumer<String> out) {
         return new Progress(out, PERCENT / 10);
+    }
+
+    /** Hands {@code out} at most one line in 30 seconds, and none in the first 30. */
+    static Progress sparse(Consumer<String> out, LongSupplier nanos) {
+        long[] lastNanos = {nanos.getAsLong()};
+        return lines(line -> {
+            if (nanos.getAsLong() - lastNanos[0] >= QUIET_NANOS) {
+                lastNanos[0] = nanos.getAsLong();
+                out.accept(line);
+            }
+        });
     }
 
     /** Shows nothing. */
