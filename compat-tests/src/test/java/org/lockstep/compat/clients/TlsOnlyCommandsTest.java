@@ -15,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -108,6 +109,7 @@ class TlsOnlyCommandsTest {
         check(doctor.out().matches("(?s).*\\bok +role.*This server.*"), doctor.toString());
         succeeded.add("doctor");
         followWithBackup();
+        renewTheTrustStoreOfABackup();
         expect(0, "STARTED", local, "server restart --when-safe");
 
         succeeded.addAll(OFFLINE);
@@ -294,6 +296,21 @@ class TlsOnlyCommandsTest {
             });
             client.create("/later", new byte[10_000], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             Await.until("the write in the backup", () -> Files.size(fileIn(backups, "order.")) > 10_000);
+        }
+    }
+
+    private void renewTheTrustStoreOfABackup() throws Exception {
+        Path trustStore = new TlsKeys(directory.resolve("outdated")).trustFile("pem");
+        ScriptRunner script = ensemble.elsewhere("lockstep");
+        settings(trustStore, ensemble.clientKey).forEach(script::environment);
+        String options = "--follow --rotate=24h --keep=1 --server=https://127.0.0.1:" + ensemble.adminPort;
+        String[] arguments = Stream.concat(
+                        Stream.of(options.split(" ")), Stream.of("--to=" + directory.resolve("renewed")))
+                .toArray(String[]::new);
+        try (ScriptRunner.Running backup = script.start("renewal", "backup", arguments)) {
+            Await.until("the backup rejects the server", () -> backup.said().contains("Cannot start a new backup"));
+            Files.copy(ensemble.trustStore, trustStore, StandardCopyOption.REPLACE_EXISTING);
+            Await.until("the backup starts", () -> backup.said().contains("Saved the state"));
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -58,6 +59,22 @@ final class ToolStores {
         return List.of(KEY_STORE + ".location", TRUST_STORE + ".location", SUPPLIER, JDK_KEY_STORE, JDK_TRUST_STORE)
                 .stream()
                 .anyMatch(key -> !text(settings, key).isEmpty());
+    }
+
+    /** Every file that {@link #load} may read. */
+    static Stream<Path> files(Properties settings, ServerStores server) {
+        Stream<Path> users = Stream.of(
+                        KEY_STORE + ".location",
+                        KEY_STORE + ".passwordPath",
+                        TRUST_STORE + ".location",
+                        TRUST_STORE + ".passwordPath",
+                        JDK_KEY_STORE,
+                        JDK_TRUST_STORE)
+                .map(key -> text(settings, key))
+                .filter(name -> !name.isEmpty())
+                .map(Path::of);
+        Stream<StoreConfig> servers = Stream.concat(server.keyStores().stream(), server.trustStores().stream());
+        return Stream.concat(users, servers.map(StoreConfig::file));
     }
 
     Loaded load(boolean https, boolean checksNames, List<String> givenHosts) throws ConfigException {

@@ -6,11 +6,14 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -21,22 +24,30 @@ import org.lockstep.wire.ClientText;
 import org.lockstep.wire.Dialer;
 import org.lockstep.wire.IoErrors;
 import org.lockstep.wire.TextFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The TLS settings of the command-line tools, and their TLS connections. The settings are ZooKeeper's client
  * properties, from the file that {@value #VARIABLE} names or else from system properties. Stores are loaded on first
- * use, so a command that meets no TLS port never fails over them. Thread-safe.
+ * use, so a command that meets no TLS port never fails over them, and again when one of the files changes. Thread-safe.
  */
 @NullMarked
 public final class ToolTls {
     public static final String VARIABLE = "ZK_CLIENT_CONFIG";
+    private static final Logger LOG = LoggerFactory.getLogger(ToolTls.class);
     private static final String HOSTNAME_VERIFICATION = "zookeeper.ssl.hostnameVerification";
 
-    private final Properties settings;
+    private volatile Properties settings;
+    /** What {@value #VARIABLE} names; empty if it is not set. */
+    private final String file;
+
     private final boolean required;
     private final ServerStores server;
     private final boolean checksNames;
     private final Map<Boolean, ToolStores.Loaded> byHttps = new HashMap<>();
+    /** The files as they were when the stores were last loaded. */
+    private final Map<Boolean, List<String>> stampsByHttps = new HashMap<>();
 
     /** TLS cannot work with these settings. The message names the cause and the remedy. */
     public static final class Failure extends SSLException {
@@ -45,9 +56,10 @@ public final class ToolTls {
         }
     }
 
-    private ToolTls(Properties settings, boolean required, ServerStores server, boolean checksNames) {
+    private ToolTls(Properties settings, String file, ServerStores server, boolean checksNames) {
         this.settings = settings;
-        this.required = required;
+        this.file = file;
+        this.required = !file.isEmpty();
         this.server = server;
         this.checksNames = checksNames;
     }
@@ -59,6 +71,12 @@ public final class ToolTls {
      */
     public static ToolTls of(Map<String, String> environment, ServerStores server) throws ConfigException {
         String file = environment.getOrDefault(VARIABLE, "");
+        Properties settings = read(file);
+        boolean checksNames = !ToolStores.text(settings, HOSTNAME_VERIFICATION).equalsIgnoreCase("false");
+        return new ToolTls(settings, file, server, checksNames);
+    }
+
+    private static Properties read(String file) throws ConfigException {
         Properties settings = new Properties();
         try {
             if (file.isEmpty()) {
@@ -71,13 +89,12 @@ public final class ToolTls {
             throw new ConfigException(
                     "cannot read " + VARIABLE + "=" + file + " (" + reason + "); name a file of client properties", e);
         }
-        boolean checksNames = !ToolStores.text(settings, HOSTNAME_VERIFICATION).equalsIgnoreCase("false");
-        return new ToolTls(settings, !file.isEmpty(), server, checksNames);
+        return settings;
     }
 
     /** For asking a server for its state, which sends no secret. ZooKeeper's script does the same. */
     public ToolTls withoutNameCheck() {
-        return new ToolTls(settings, required, server, false);
+        return new ToolTls(settings, file, server, false);
     }
 
     /** Whether a password must not be sent without TLS. */
@@ -112,11 +129,47 @@ public final class ToolTls {
 
     private synchronized ToolStores.Loaded loaded(boolean https) throws Failure {
         ToolStores.Loaded loaded = byHttps.get(https);
+        List<String> stamps = stamps();
         if (loaded == null) {
             loaded = load(https, List.of());
-            byHttps.put(https, loaded);
+        } else if (!stamps.equals(stampsByHttps.get(https))) {
+            loaded = reload(https, loaded);
         }
+        byHttps.put(https, loaded);
+        stampsByHttps.put(https, stamps);
         return loaded;
+    }
+
+    /** A renewal may be half written. The old stores then serve until the next change. */
+    private ToolStores.Loaded reload(boolean https, ToolStores.Loaded old) {
+        try {
+            if (required && Files.isRegularFile(Path.of(file))) {
+                settings = read(file);
+            }
+            return load(https, List.of());
+        } catch (ConfigException | Failure e) {
+            LOG.warn("Keeping the previous TLS certificates: {}", e.getMessage());
+            return old;
+        }
+    }
+
+    private List<String> stamps() {
+        return Stream.concat(Stream.of(Path.of(file)).filter(path -> required), ToolStores.files(settings, server))
+                .map(ToolTls::stampOf)
+                .toList();
+    }
+
+    /** A pipe can be read only once, so it never counts as changed. */
+    private static String stampOf(Path path) {
+        try {
+            BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
+            return found.isRegularFile()
+                    ? found.fileKey() + " " + found.lastModifiedTime() + " " + found.size() + " "
+                            + Files.isReadable(path)
+                    : "";
+        } catch (IOException missing) {
+            return "";
+        }
     }
 
     private ToolStores.Loaded load(boolean https, List<String> hosts) throws Failure {
