@@ -27,7 +27,7 @@ _lockstep_words() {
         doctor:*) echo --config ;;
         rdma-test:*) echo --listen --port --seconds --device --address --polling --ring-bytes --traffic-class ;;
         backup:*) echo --to --server --password-file --timeout --rate --follow --rotate --keep --metrics ;;
-        restore:*) echo --subtree --undelete --deletion --server --password-file --dry-run --delete --to-time --to-zxid --verify ;;
+        restore:*) echo --subtree --undelete --deletion --overwrite --server --password-file --dry-run --delete --to-time --to-zxid --verify ;;
         import:*) echo --log-dir --id --feature-level --check --trust-empty-snapshot ;;
         export:*) echo --log-dir --zoo-cfg ;;
         recover:*) echo --config --dry-run --yes --join ;;

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
@@ -25,6 +27,7 @@ import org.lockstep.wire.door.FreePorts;
 final class BackedUpServer implements AutoCloseable {
     final ServerProcess server;
     final Path backups;
+    final String adminAddress;
     private final ScriptRunner lockstep;
     private final List<ZooKeeper> clients = new ArrayList<>();
     private ScriptRunner.Running backup;
@@ -32,15 +35,26 @@ final class BackedUpServer implements AutoCloseable {
     BackedUpServer(Path directory) throws Exception {
         backups = directory.resolve("backups");
         lockstep = new ScriptRunner(directory, "lockstep").environment("TZ", "Asia/Kolkata");
+        int adminPort = FreePorts.next();
+        adminAddress = "127.0.0.1:" + adminPort;
         ServerOptions options = new ServerOptions(Files.createDirectories(directory.resolve("server")))
                 .heapMegabytes(1000)
-                .adminPort(FreePorts.next())
+                .adminPort(adminPort)
                 .set("DigestAuthenticationProvider.superDigest", "super:lK75jTNcA+U9vtVEw5vB51mj/w4=");
         server = new LockstepProcess(options).start();
     }
 
     void useSuperUser() {
-        lockstep.environment("ZK_AUTH", "super:secret");
+        useUser("super:secret");
+    }
+
+    /** @param user {@code USER:PASSWORD} for later commands, or empty */
+    void useUser(String user) {
+        lockstep.environment("ZK_AUTH", user);
+    }
+
+    void environment(String name, String value) {
+        lockstep.environment(name, value);
     }
 
     ZooKeeper connect() throws Exception {
@@ -131,6 +145,18 @@ final class BackedUpServer implements AutoCloseable {
     private static Op create(String path) {
         return Op.create(
                 path, path.getBytes(StandardCharsets.UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+    }
+
+    /** The range of deletions that a refusal suggests. */
+    static String suggestedRange(String output) {
+        return find("--deletion (0x\\w+\\.\\.0x\\w+)", output);
+    }
+
+    /** The first group of {@code regex}. */
+    static String find(String regex, String output) {
+        Matcher matcher = Pattern.compile(regex).matcher(output);
+        assertTrue(matcher.find(), () -> regex + " is not in: " + output);
+        return matcher.group(1);
     }
 
     static void assertContains(String output, String... parts) {

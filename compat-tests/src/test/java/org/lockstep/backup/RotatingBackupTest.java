@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.lockstep.backup.BackedUpServer.assertContains;
 import static org.lockstep.backup.BackedUpServer.createTree;
+import static org.lockstep.backup.BackedUpServer.suggestedRange;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.clients.Await;
+import org.lockstep.zkfiles.io.Progress;
 
 /** {@code lockstep backup --rotate}. The test of the Debian package fills its disk. */
 @Tag("slow")
@@ -70,7 +73,7 @@ class RotatingBackupTest {
         site.server.start();
         client = site.connect();
         ZKUtil.deleteRecursive(client, "/app", 3);
-        assertContains(site.undelete(0, "/app"), "34 znodes, including /app");
+        site.undelete(0, "/app", "--deletion", suggestedRange(site.undelete(1, "/app")));
         assertEquals(33, client.getAllChildrenNumber("/app"));
         String report = site.restore(0, "--verify");
         assertFalse(report.contains("Gap"), report);
@@ -85,7 +88,10 @@ class RotatingBackupTest {
         assertEquals(
                 first,
                 BackupChoice.choose(
-                        site.backups, new Restore.Point(before.getMzxid() - 1, Long.MAX_VALUE), line -> {}));
+                        site.backups,
+                        new Restore.Point(before.getMzxid() - 1, Long.MAX_VALUE),
+                        Progress.silent(),
+                        line -> {}));
 
         site.killBackup();
         site.startBackup("1s", 2);
@@ -135,7 +141,10 @@ class RotatingBackupTest {
         ZKUtil.deleteRecursive(client, "/app/d0", 3);
         site.startBackup("24h", 7);
         ZKUtil.deleteRecursive(client, "/app", 3);
-        assertContains(site.undelete(0, "/app"), "11 znodes in a gap");
+        String question = site.undelete(1, "/app");
+        assertContains(question, "11 znodes below /app", "in a gap between backups");
+        assertContains(
+                site.undelete(0, "/app", "--deletion", suggestedRange(question)), "lack the last moments of 11 znodes");
         assertEquals(33, client.getAllChildrenNumber("/app"));
     }
 
@@ -149,8 +158,48 @@ class RotatingBackupTest {
         client.setData("/app/d1/n1", newer, -1);
         site.startBackup("24h", 7);
         ZKUtil.deleteRecursive(client, "/app", 3);
-        assertContains(site.undelete(0, "/app"), "1 znode in a gap");
+        site.undelete(0, "/app", "--deletion", suggestedRange(site.undelete(1, "/app")));
+        assertEquals(33, client.getAllChildrenNumber("/app"));
         assertArrayEquals(newer, client.getData("/app/d1/n1", false, null));
+    }
+
+    @Test
+    void itStartsWhateverTheServersEnvironmentHolds() throws Exception {
+        Path conf = Files.createDirectory(directory.resolve("etc"));
+        String takenPort = site.server.connectString().replaceFirst(".*:", "");
+        Files.writeString(conf.resolve("java.env"), """
+                JVMFLAGS="$JVMFLAGS -Xms512m -XX:+UseG1GC -Xlog:gc:/missing/gc.log -Djava.io.tmpdir=/missing
+                    -Dcom.sun.management.jmxremote.host=127.0.0.1 -Dcom.sun.management.jmxremote.port=%s -Duser.timezone=Asia/Tokyo"
+                export JAVA_TOOL_OPTIONS='-javaagent:/missing/exporter.jar -Dname="a b"'
+                """.formatted(takenPort));
+        site.environment("ZOOCFGDIR", conf.toString());
+        site.startBackup("24h", 7);
+        assertContains(site.log(), "+09:00");
+    }
+
+    @Test
+    void itPicksUpAChangedPassword() throws Exception {
+        client.addAuthInfo("digest", "alice:password".getBytes(StandardCharsets.UTF_8));
+        Path password = Files.createFile(
+                directory.resolve("super.txt"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        site.environment(
+                "ZK_SUPER_PASSWORD_FILE",
+                Files.writeString(password, "outdated\n").toString());
+        site.startBackup("24h", 7);
+        client.setACL("/app", ZooDefs.Ids.CREATOR_ALL_ACL, -1);
+        site.awaitLogged("The next backup starts in 1800 s");
+        assertContains(site.log(), "the super user's password is wrong");
+
+        Files.writeString(password, "secret\n");
+        site.awaitBackedUp();
+        assertContains(site.log(), "Resuming ");
+
+        // The servers have not got this one yet.
+        Files.writeString(password, "next\n");
+        client.setData("/app", null, -1);
+        site.awaitBackedUp();
+        assertEquals(1, site.states().size(), site::log);
     }
 
     /** Waits until the newest state has every write, and the backup before it reaches that far too. */

@@ -5,17 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.backup.BackedUpServer.assertContains;
 import static org.lockstep.backup.BackedUpServer.createTree;
+import static org.lockstep.backup.BackedUpServer.find;
+import static org.lockstep.backup.BackedUpServer.suggestedRange;
 
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -64,25 +63,23 @@ class UndeleteTest {
         ZKUtil.deleteRecursive(alice, "/app/d0", 10);
         ZKUtil.deleteRecursive(site.connect(), "/app", 1000);
 
-        String preview = site.undelete(0, "/app", "--dry-run");
+        String question = site.undelete(1, "/app");
         assertContains(
-                preview,
-                "3031 znodes, including /app",
-                "101 znodes by session 0x" + Long.toHexString(alice.getSessionId()),
+                question,
+                "2930 znodes, including /app",
+                "101 znodes below /app",
+                "by session 0x" + Long.toHexString(alice.getSessionId()),
                 "ip:127.0.0.1",
                 "digest:alice",
-                "+05:30",
-                "To restore: 3031 missing");
-        assertFalse(preview.contains("alice:"), preview);
+                "+05:30");
+        assertFalse(question.contains("alice:"), question);
         assertNull(app.exists("/app", false));
 
+        String range = find("Deletion (\\w+): 101 ", question) + ".." + find("Deletion (\\w+): 2930 ", question);
         app.create("/app", "default".getBytes(UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        assertContains(
-                site.undelete(0, "/app"),
-                "3030 missing znodes (+)",
-                "~ /app (data)",
-                "kept the newer data or ACL of 1 znode",
-                "100 % restoring znodes");
+        String output = site.undelete(0, "/app", "--deletion", range);
+        assertContains(output, "3030 missing znodes (+)", "~ /app (data)", "kept the newer data or ACL of 1 znode");
+        assertFalse(output.matches("(?s).*\\dZ.*"), "all times are local: " + output);
         assertEquals(3030, app.getAllChildrenNumber("/app"));
         assertEquals("default", data("/app"));
         assertEquals("latest", data("/app/d7/n7"));
@@ -96,11 +93,9 @@ class UndeleteTest {
             ZKUtil.deleteRecursive(app, "/twice", 1);
         }
         String list = site.undelete(1, "/twice");
-        assertContains(list, "found 2 deletions");
+        assertContains(list, "/twice was deleted more than once");
         assertNull(app.exists("/twice", false));
-        Matcher first = Pattern.compile("Deletion (\\w+): 3 znodes").matcher(list);
-        assertTrue(first.find(), list);
-        site.undelete(0, "/twice", "--deletion", first.group(1));
+        site.undelete(0, "/twice", "--deletion", find("Deletion (\\w+): 3 znodes", list));
         assertEquals(2, app.getAllChildrenNumber("/twice"));
     }
 
@@ -124,13 +119,9 @@ class UndeleteTest {
         }
         ZKUtil.deleteRecursive(site.connect(), "/cleaned", 1000);
         String list = site.undelete(1, "/cleaned");
-        assertContains(list, "29 znodes by session");
-        Matcher advice = Pattern.compile("largest with --deletion (\\w+), .* --deletion (\\w+)")
-                .matcher(list);
-        assertTrue(advice.find(), list);
-        site.undelete(0, "/cleaned", "--deletion", advice.group(1));
+        site.undelete(0, "/cleaned", "--deletion", find("removed the path with --deletion (\\w+)", list));
         assertEquals(28, app.getAllChildrenNumber("/cleaned"));
-        site.undelete(0, "/cleaned", "--deletion", advice.group(2));
+        site.undelete(0, "/cleaned", "--deletion", suggestedRange(list));
         assertEquals(40, app.getAllChildrenNumber("/cleaned"));
         assertEquals("step 11", data("/cleaned"));
     }
@@ -143,21 +134,75 @@ class UndeleteTest {
         Clock tomorrow = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
         Undelete undelete = new Undelete(site.backups, "/stale", tomorrow, Progress.silent(), line -> {}, line -> {});
         Restore.Target target = new Restore.Target(site.server.connectString(), null, Map.of());
-        Exception refusal = assertThrows(ZooKeeperDataException.class, () -> undelete.run(target, null, false));
+        Exception refusal = assertThrows(ZooKeeperDataException.class, () -> undelete.run(target, null, false, false));
         assertContains(refusal.getMessage(), "the backups end at");
         assertNull(app.exists("/stale/d0", false));
     }
 
     @Test
-    void deletesThatLookRoutineCanBeUndone() throws Exception {
-        createTree(app, "/refilled", 1, 5);
-        ZKUtil.deleteRecursive(app, "/refilled/d0", 1000);
-        createTree(app, "/refilled/other", 5, 0);
-        String list = site.undelete(1, "/refilled");
-        Matcher routine = Pattern.compile("(0x\\w+) .* 6 znodes by").matcher(list);
-        assertTrue(routine.find(), list);
-        site.undelete(0, "/refilled", "--deletion", routine.group(1));
-        assertEquals(12, app.getAllChildrenNumber("/refilled"));
+    void anIntendedDeleteBeforeTheAccidentCostsNeitherValuesNorSequenceNumbers() throws Exception {
+        createTree(app, "/busy", 2, 5);
+        ZKUtil.deleteRecursive(site.connect(), "/busy/d0", 1000);
+        app.setData("/busy/d1/n1", "updated".getBytes(UTF_8), -1);
+        for (int i = 0; i < 20; i++) {
+            app.delete(create("/busy/d1/lock-", "", CreateMode.EPHEMERAL_SEQUENTIAL), -1);
+        }
+        ZKUtil.deleteRecursive(site.connect(), "/busy", 1000);
+
+        assertContains(site.undelete(0, "/busy"), "Not to undo", "6 znodes below /busy");
+        assertNull(app.exists("/busy/d0", false));
+        assertEquals("updated", data("/busy/d1/n1"));
+        assertEquals("/busy/d1/lock-0000000025", create("/busy/d1/lock-", "", CreateMode.EPHEMERAL_SEQUENTIAL));
+    }
+
+    /** The steps of "Znodes were deleted" in troubleshooting.md. */
+    @Test
+    void theRunbookUndoesTheAccidentOnABusyTree() throws Exception {
+        ZooKeeper broker = site.connect();
+        broker.addAuthInfo("digest", "kafka:password".getBytes(UTF_8));
+        ZooKeeper consumer = site.connect();
+        createSkeleton("production");
+        broker.create("/kafka/users", "scram".getBytes(UTF_8), ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+        broker.create("/kafka/users/bob", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+        for (int i = 0; i < 3; i++) {
+            consumer.delete(create("/kafka/queue/item-", "done", CreateMode.PERSISTENT_SEQUENTIAL), -1);
+        }
+        String waiting = create("/kafka/queue/item-", "waiting", CreateMode.PERSISTENT_SEQUENTIAL);
+        create("/kafka/lock-", "", CreateMode.EPHEMERAL_SEQUENTIAL);
+        ZKUtil.deleteRecursive(broker, "/kafka", 2);
+        createSkeleton("default");
+        consumer.delete(create("/kafka/queue/item-", "done", CreateMode.PERSISTENT_SEQUENTIAL), -1);
+
+        try {
+            site.useUser("");
+            String anonymous = site.undelete(1, "/kafka", "--dry-run");
+            assertContains(anonymous, "NoAuth for /kafka/users/bob", "no password was given", "nothing was written");
+            assertFalse(anonymous.contains("again"), anonymous);
+            site.useUser("super:wrong");
+            assertContains(site.undelete(1, "/kafka"), "the super user's password is wrong", "nothing was written");
+            assertNull(app.exists("/kafka/users", false));
+        } finally {
+            site.useSuperUser();
+        }
+        String preview = site.undelete(0, "/kafka", "--dry-run");
+        assertContains(preview, "+ " + waiting, "~ /kafka/config (data)", "add --overwrite");
+        assertEquals("default", data("/kafka/config"));
+
+        site.undelete(0, "/kafka", "--overwrite");
+        assertEquals("production", data("/kafka/config"));
+        assertEquals(List.of("item-0000000003"), app.getChildren("/kafka/queue", false));
+        assertEquals(List.of("bob"), broker.getChildren("/kafka/users", false));
+        assertThrows(KeeperException.NoAuthException.class, () -> data("/kafka/users"));
+    }
+
+    private static void createSkeleton(String config) throws Exception {
+        create("/kafka", "", CreateMode.PERSISTENT);
+        create("/kafka/queue", "", CreateMode.PERSISTENT);
+        create("/kafka/config", config, CreateMode.PERSISTENT);
+    }
+
+    private static String create(String path, String data, CreateMode mode) throws Exception {
+        return app.create(path, data.getBytes(UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
     }
 
     @Test
@@ -188,7 +233,7 @@ class UndeleteTest {
                         .toList());
             }
             ZKUtil.deleteRecursive(client, "/large", 1000);
-            assertContains(large.undelete(0, "/large"), "1001001 znodes, including /large", "50 % restoring znodes");
+            assertContains(large.undelete(0, "/large"), "1001001 znodes, including /large");
             for (int i = 0; i < 1000; i++) {
                 assertEquals(1000, client.exists("/large/d" + i, false).getNumChildren());
             }

@@ -435,7 +435,8 @@ class BackupTest {
             Map<String, String> changed = TreeText.of(client);
             String[] restore = {"--subtree", "/app", "--server", server.connectString(), "--delete", backup.toString(), "--dry-run"};
 
-            String listed = run("zkRestore.sh", 0, restore);
+            String listed = run("zkRestore.sh", 1, restore);
+            assertTrue(listed.contains("NoAuth for /app/d"), listed);
             assertTrue(listed.contains("- /app/new\n+ /app/a\n+ /app/a/b\n~ /app/c (data)\n~ /app/d (ACL)\n5 znodes differ"), listed);
             TreeText.assertSame(changed, TreeText.of(client));
 

@@ -8,6 +8,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.backup.ContinuousBackup;
@@ -102,12 +103,17 @@ final class BackupCommand extends Tool {
         validate(addresses);
         validateRotation();
         String user = optionalUser(credentials);
+        Path passwordFile = follow ? credentials.rereadableFile(environment()).orElse(null) : null;
+        Supplier<@Nullable String> currentUser =
+                passwordFile == null ? () -> user : new CurrentPassword(passwordFile, user, this::warn);
+        boolean sendsPassword = user != null || passwordFile != null;
         Connector connector = connector(zooCfg);
         List<AdminAddress> admins = addresses.stream()
-                .map(address -> new AdminAddress(address, server.value().isPresent(), connector, user != null))
+                .map(address -> new AdminAddress(address, server.value().isPresent(), connector, sendsPassword))
                 .toList();
         List<SnapshotSource> servers = admins.stream()
-                .map(admin -> new SnapshotSource(admin.toString(), admin, user, Duration.ofSeconds(timeoutSeconds)))
+                .map(admin ->
+                        new SnapshotSource(admin.toString(), admin, currentUser, Duration.ofSeconds(timeoutSeconds)))
                 .toList();
         try {
             if (rotate != null && keep != null) {

@@ -1,5 +1,6 @@
 package org.lockstep.cli;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,16 @@ final class Credentials {
             warnings.accept("continuing without a password: " + e.getMessage());
             return Optional.empty();
         }
+    }
+
+    /** The file that {@link #anyUser} reads, unless it is a pipe, which can be read only once. */
+    Optional<Path> rereadableFile(Map<String, String> environment) {
+        Optional<Path> fromVariable = first(environment, USER).isPresent()
+                ? Optional.empty()
+                : first(environment, SUPER_FILE, MIGRATE_FILE).map(Path::of);
+        return Optional.ofNullable(file)
+                .or(() -> fromVariable)
+                .filter(path -> Files.isRegularFile(path) || Files.notExists(path));
     }
 
     /**

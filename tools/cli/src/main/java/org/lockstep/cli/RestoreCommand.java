@@ -84,14 +84,20 @@ final class RestoreCommand extends Tool {
     @Option(
             names = "--undelete",
             paramLabel = "PATH",
-            description = "Restore the missing znodes of PATH from just before its deletion. Needs a --follow backup.")
+            description =
+                    "Undo the deletion of PATH: restore each znode as it was when it was deleted. Needs a --follow backup.")
     private @Nullable String undelete;
 
     @Option(
             names = "--deletion",
             paramLabel = "ZXID",
-            description = "With --undelete: which of the listed deletions to undo.")
+            description = "With --undelete: which of the listed deletions to undo, or FIRST..LAST for several.")
     private @Nullable String deletion;
+
+    @Option(
+            names = "--overwrite",
+            description = "With --undelete: also put the old data and ACLs into znodes that were created again.")
+    private boolean overwrite;
 
     @Mixin
     private ServerOption server = ServerOption.optional("The client ports to write to, as in a connect string.");
@@ -101,7 +107,8 @@ final class RestoreCommand extends Tool {
 
     @Option(
             names = "--dry-run",
-            description = "With --server: only list the differences (+ missing, ~ changed, - not in the backup).")
+            description =
+                    "With --server: only list the differences (+ missing, ~ changed, - not in the backup), and check the permissions.")
     private boolean dryRun;
 
     @Option(names = "--delete", description = "With --subtree: delete znodes that are not in the backup.")
@@ -156,6 +163,11 @@ final class RestoreCommand extends Tool {
         return Long.decode(zxid);
     }
 
+    private Undelete.Zxids parseDeletions(String text) {
+        String[] ends = text.split("\\.\\.", 2);
+        return new Undelete.Zxids(parseZxid("--deletion", ends[0]), parseZxid("--deletion", ends[ends.length - 1]));
+    }
+
     @Override
     int run() throws InterruptedException {
         refuseConflicts();
@@ -164,9 +176,9 @@ final class RestoreCommand extends Tool {
         }
         try {
             if (undelete != null) {
-                Long chosen = deletion == null ? null : parseZxid("--deletion", deletion);
+                Undelete.Zxids chosen = deletion == null ? null : parseDeletions(deletion);
                 new Undelete(file, undelete, Clock.systemUTC(), progress, this::print, this::remark)
-                        .run(target("--undelete", undelete), chosen, dryRun);
+                        .run(target("--undelete", undelete), chosen, dryRun, overwrite);
             } else if (subtree != null) {
                 Restore.Target target = target("--subtree", subtree);
                 restore().toServer(target, subtree, dryRun, delete, this::print);
@@ -189,6 +201,9 @@ final class RestoreCommand extends Tool {
         requireAtMostOne("--deletion");
         if (deletion != null && undelete == null) {
             throw usageError("--deletion works only with --undelete.");
+        }
+        if (overwrite && undelete == null) {
+            throw usageError("--overwrite works only with --undelete.");
         }
         if (undelete != null && server.value().orElse("").matches(".*/.+")) {
             throw usageError("--undelete takes the full path; remove the chroot from --server.");

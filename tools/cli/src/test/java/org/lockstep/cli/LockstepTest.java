@@ -151,6 +151,7 @@ class LockstepTest {
             restore DIR --undelete /a --delete     | 2 | --delete and --undelete conflict; give only one of them.
             restore DIR --undelete /a --verify     | 2 | --verify and --undelete conflict; give only one of them.
             restore DIR --undelete /a              | 2 | --undelete needs --server HOST:PORT.
+            restore DIR DIR/d --overwrite          | 2 | --overwrite works only with --undelete.
             restore DIR DIR/d --deletion 0x1       | 2 | --deletion works only with --undelete.
             backup --to DIR --follow --keep 2      | 2 | work only with --rotate.
             backup --to DIR --rotate 1h --keep 2   | 2 | --rotate needs --follow and --keep N.

@@ -3,17 +3,16 @@ package org.lockstep.backup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.zkfiles.ZooKeeperDataException;
+import org.lockstep.zkfiles.io.Progress;
 
 /** Chooses the backup to restore from a directory. */
 @NullMarked
@@ -23,21 +22,22 @@ final class BackupChoice {
     /**
      * Returns the newest backup that covers {@code point}. If none does, returns the closest one, whose restore then
      * says what is missing.
+     *
+     * @param remarks receives the list of backups if the operator has to choose
+     * @throws ZooKeeperDataException in that case
      */
-    static Path choose(Path directory, Restore.Point point, Consumer<String> remarks) throws IOException {
+    static Path choose(Path directory, Restore.Point point, Progress progress, Consumer<String> remarks)
+            throws IOException {
         List<Path> files = BackupFiles.list(directory);
         if (files.isEmpty()) {
             throw new IOException(BackupFiles.noneIn(directory));
         }
         refuseZooKeeperLogs(directory);
+        requireOneHistory(files, point, progress, remarks);
         Path highest = files.get(files.size() - 1);
         List<Path> states = statesByAge(files);
         if (states.isEmpty()) {
             return highest;
-        }
-        if (point.timeMillis() == Long.MAX_VALUE && !haveOneHistory(states)) {
-            throw new ZooKeeperDataException(directory + " has backups of different ensembles or histories;"
-                    + " give --to-time, or one of the files that --verify lists");
         }
         Path best = states.get(0);
         long bestZxid = -1;
@@ -65,26 +65,30 @@ final class BackupChoice {
         return point.equals(Restore.Point.LATEST) && BackupFiles.zxidOf(highest) > bestZxid ? highest : best;
     }
 
-    /** Whether these backups, oldest first, have rising zxids and name no more than one ensemble. */
-    private static boolean haveOneHistory(List<Path> states) {
-        Set<String> ensembles = new HashSet<>();
-        long zxid = -1;
-        for (Path state : states) {
-            if (BackupFiles.zxidOf(state) < zxid) {
-                return false;
-            }
-            zxid = BackupFiles.zxidOf(state);
-            ensembleOf(state).ifPresent(ensembles::add);
+    /** A time means the same in every history, so for a time only the backups that cover it have to agree. */
+    private static void requireOneHistory(
+            List<Path> files, Restore.Point point, Progress progress, Consumer<String> remarks) {
+        boolean isByTime = point.timeMillis() != Long.MAX_VALUE;
+        List<Path> candidates = files.stream()
+                .filter(file -> !isByTime || covers(file, point.timeMillis()))
+                .toList();
+        String conflict = candidates.size() < 2 ? null : new HistoryCheck(progress, remarks).conflictIn(candidates);
+        if (conflict != null) {
+            candidates.stream()
+                    .map(BackupSummary::of)
+                    .sorted(Comparator.comparingLong(BackupSummary::lastMillis))
+                    .forEach(backup -> remarks.accept(backup.toString()));
+            boolean timeCanHelp = !isByTime && files.stream().anyMatch(BackupFiles::hasStateName);
+            throw new ZooKeeperDataException(conflict + ". Nothing was written; give one of the files above in place of"
+                    + " the directory" + (timeCanHelp ? ", or use --to-time" : ""));
         }
-        return ensembles.size() <= 1;
     }
 
-    private static Optional<String> ensembleOf(Path state) {
-        try {
-            return Optional.ofNullable(ResumeFile.read(state)).map(ResumeFile::ensembleId);
-        } catch (IOException notNeededForARestore) {
-            return Optional.empty();
-        }
+    private static boolean covers(Path file, long timeMillis) {
+        BackupReport.Range range = BackupSummary.of(file).range();
+        return range != null
+                && range.first().timeMillis() <= timeMillis
+                && timeMillis <= range.last().timeMillis();
     }
 
     /** ZooKeeper's newest snapshot can be weeks behind its logs. */

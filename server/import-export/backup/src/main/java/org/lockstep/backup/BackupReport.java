@@ -24,6 +24,13 @@ public record BackupReport(
 
     /** Every moment from {@code first} to {@code last} can be restored. */
     public record Range(Moment first, Moment last) {
+        boolean covers(Moment moment) {
+            return first.zxid() <= moment.zxid()
+                    && moment.zxid() <= last.zxid()
+                    && first.timeMillis() <= moment.timeMillis()
+                    && moment.timeMillis() <= last.timeMillis();
+        }
+
         @Override
         public String toString() {
             return first.equals(last) ? "at " + first : "from " + first + " to " + last;

@@ -31,7 +31,7 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 
 /** By ZooKeeper's own client, which speaks TLS and SASL as it is told to, and finds another server when one fails. */
-final class ClientZnodes implements Znodes {
+final class ClientZnodes implements Rehearsal.Server {
     private static final int SESSION_TIMEOUT_MILLIS = 30_000;
 
     private final Restore.Target target;
@@ -90,11 +90,15 @@ final class ClientZnodes implements Znodes {
         T send() throws KeeperException, InterruptedException;
     }
 
-    private static <T> T ask(Request<T> request) {
+    private <T> T ask(Request<T> request) {
         try {
             return request.send();
         } catch (KeeperException e) {
-            throw new FailedException(e.getMessage() + Znodes.adviceFor(e.code().intValue()), e);
+            int error = e.code().intValue();
+            boolean isDenied = error == ErrorCode.NO_AUTH || error == ErrorCode.AUTH_FAILED
+                    || error == ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH;
+            String advice = isDenied ? "; " + Passwords.explainDenial(target.user()) : Znodes.adviceFor(error);
+            throw new FailedException(e.getMessage() + advice, e, error);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FailedException("interrupted", e);
@@ -137,6 +141,7 @@ final class ClientZnodes implements Znodes {
             case OpCode.CREATE_TTL -> Op.create(change.path(), change.data(), toClient(change.acl()), CreateMode.PERSISTENT_WITH_TTL,
                     change.ttlMillis());
             case OpCode.SET_DATA -> Op.setData(change.path(), change.data(), change.version());
+            case OpCode.CHECK -> Op.check(change.path(), change.version());
             default -> Op.delete(change.path(), change.version());
         };
     }
@@ -166,6 +171,52 @@ final class ClientZnodes implements Znodes {
     }
 
     @Override
+    public void tryChanges(List<Change> changes, String path) {
+        List<Op> operations = new ArrayList<>();
+        changes.forEach(change -> operations.add(toClient(change)));
+        operations.add(Op.check("/", WRONG_VERSION));
+        ask(() -> {
+            try {
+                return client.multi(operations);
+            } catch (KeeperException e) {
+                List<OpResult> results = e.getResults();
+                boolean reachedCheck = results != null && results.get(changes.size()) instanceof OpResult.ErrorResult last
+                        && last.getErr() == e.code().intValue();
+                if (reachedCheck || e.code() == KeeperException.Code.BADVERSION) {
+                    return null;
+                }
+                throw KeeperException.create(e.code(), path);
+            }
+        });
+    }
+
+    @Override
+    public void trySetAcl(String path, List<Acl> acl) {
+        ask(() -> {
+            try {
+                return client.setACL(path, toClient(acl), WRONG_VERSION);
+            } catch (KeeperException.BadVersionException permitted) {
+                return null;
+            }
+        });
+    }
+
+    /** Uses another session, because ZooKeeper before 3.7 hangs up after this request. */
+    @Override
+    public boolean isSuper() {
+        try (ClientZnodes probe = new ClientZnodes(target)) {
+            List<ClientInfo> identities = ask(probe.client::whoAmI);
+            return identities != null && hasSuper(identities);
+        } catch (IOException e) {
+            throw new FailedException(e.getMessage(), e);
+        }
+    }
+
+    private static boolean hasSuper(List<ClientInfo> identities) {
+        return identities.stream().anyMatch(each -> DigestAuth.SUPER.scheme().equals(each.getAuthScheme()));
+    }
+
+    @Override
     public void setData(String path, byte[] data, int version) {
         ask(() -> client.setData(path, data, version));
     }
@@ -189,8 +240,7 @@ final class ClientZnodes implements Znodes {
         try (ClientZnodes probe = new ClientZnodes(target)) { // Apache ZooKeeper hangs up after an unknown request
             // Even a refused request enters the log, where it would end a continuous backup that is subject to ACLs.
             List<ClientInfo> identities = ask(probe.client::whoAmI);
-            boolean mayBeSuper = identities == null
-                    || identities.stream().anyMatch(each -> DigestAuth.SUPER.scheme().equals(each.getAuthScheme()));
+            boolean mayBeSuper = identities == null || hasSuper(identities);
             return mayBeSuper && ask(() -> probe.client.restoreStats(List.of())) == ErrorCode.OK;
         } catch (IOException e) {
             throw new FailedException(e.getMessage(), e);

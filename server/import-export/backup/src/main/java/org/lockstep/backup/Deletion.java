@@ -1,37 +1,70 @@
 package org.lockstep.backup;
 
-import java.nio.file.Path;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.wire.JuteReader;
+import org.lockstep.wire.JuteWriter;
+import org.lockstep.wire.MalformedRecordException;
 
 /**
- * Deletes in a subtree that belong together.
+ * The persistent znodes of a subtree that one session deleted in one go, or that vanished in a gap between backups.
  *
- * @param parts the first and the largest few, in the order in which they began
- * @param partCount how many there are in all
- * @param isComplete whether the top of the subtree was deleted too
- * @param laterWrites how many of the deleted znodes were created or changed after the deletion began
+ * @param number counts the deletions in the order in which they began. Unlike a zxid, it is unique across histories
+ * @param zxid of its first delete
+ * @param description who deleted what
+ * @param removedTop whether the top of the subtree is among its znodes
+ * @param writesBefore how many requests had written to the subtree when it began
+ * @param writesAtEnd the same at its last delete
  */
 @NullMarked
-record Deletion(List<Part> parts, int partCount, long znodes, long endMillis, boolean isComplete, long laterWrites) {
-    /**
-     * The first of a series of deletes by one session.
-     *
-     * @param backup the state file from which the moment before it can be restored
-     * @param description who deleted what
-     */
-    record Start(Path backup, long zxid, long timeMillis, String description) {}
+record Deletion(
+        long number,
+        long zxid,
+        long session,
+        String description,
+        long startMillis,
+        long endMillis,
+        long znodes,
+        Shape shape,
+        boolean removedTop,
+        long writesBefore,
+        long writesAtEnd) {
 
-    /** A series of deletes by one session. */
-    record Part(Start start, long znodes) {}
-
-    Start start() {
-        return parts.get(0).start();
+    /** What its znodes have in common. */
+    enum Shape {
+        /** Each has a sequential name and was deleted by a request of its own, as the consumer of a queue does it. */
+        QUEUE_ITEMS,
+        /** They are one znode and its descendants. */
+        SUBTREE,
+        /** They vanished in a gap, so their last values are unknown. */
+        GAP,
+        /** Nothing, or the session went on to a delete that failed. An interrupted recursive delete looks like this. */
+        OTHER
     }
 
-    Start startOfLargestPart() {
-        return Collections.max(parts, Comparator.comparingLong(Part::znodes)).start();
+    byte[] encode() {
+        JuteWriter out = new JuteWriter().writeLong(number).writeLong(zxid).writeLong(session);
+        out.writeString(description).writeLong(startMillis).writeLong(endMillis).writeLong(znodes);
+        out.writeInt(shape.ordinal()).writeBoolean(removedTop);
+        return out.writeLong(writesBefore).writeLong(writesAtEnd).toByteArray();
+    }
+
+    static Deletion decode(byte[] bytes) {
+        JuteReader in = new JuteReader(bytes);
+        try {
+            return new Deletion(
+                    in.readLong(),
+                    in.readLong(),
+                    in.readLong(),
+                    String.valueOf(in.readString()),
+                    in.readLong(),
+                    in.readLong(),
+                    in.readLong(),
+                    Shape.values()[in.readInt()],
+                    in.readBoolean(),
+                    in.readLong(),
+                    in.readLong());
+        } catch (MalformedRecordException e) {
+            throw new IllegalStateException("a temporary file is damaged", e);
+        }
     }
 }

@@ -1,105 +1,98 @@
 package org.lockstep.backup;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.directory.DirectoryReplacement;
+import org.lockstep.state.Command;
+import org.lockstep.state.Node;
 import org.lockstep.state.Owner;
 import org.lockstep.zkfiles.StoredTree;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.io.ScratchFile;
 
-/** Replays continuous backups, oldest first, to find the deletions in a subtree. Used once. */
+/**
+ * Replays continuous backups, oldest first, to find the deletions in a subtree and its highest sequence counters. Used
+ * once.
+ */
 @NullMarked
-final class DeletionSearch {
-    private final String top;
+final class DeletionSearch implements AutoCloseable {
+    final String top;
+    final List<Path> states;
+    final Deletions deletions;
+    final DeleteLog log = new DeleteLog();
+    /** The missing or damaged parts. */
+    final List<String> problems = new ArrayList<>();
+
     private final Progress progress;
     private final Consumer<String> remarks;
-    private final DeletionFinder finder = new DeletionFinder();
-    private final List<String> problems = new ArrayList<>();
+    private final PathTable counters = new PathTable();
+    private final ScratchFile lists = new ScratchFile(ScratchFile.defaultDirectory(), bytes -> {});
     private @Nullable Moment first;
     private @Nullable End end;
+    private long otherHistoryMillis = Long.MIN_VALUE;
 
     /**
-     * What the search found.
+     * The latest moment that has been searched.
      *
-     * @param range what was searched; null if no backup is usable
-     * @param problems the missing or damaged parts
+     * @param znodes those that existed then; listed only if a gap may follow
      */
-    record Result(
-            List<Deletion> deletions,
-            Deletion.@Nullable Part largestRoutine,
-            BackupReport.@Nullable Range range,
-            List<String> problems) {}
+    private record End(int backup, Moment moment, PathList znodes) {}
 
-    /** The latest moment that has been searched, and the size of the subtree then. */
-    private record End(Path backup, Moment moment, long znodes) {}
-
-    DeletionSearch(String top, Progress progress, Consumer<String> remarks) {
+    /** @param states oldest first */
+    DeletionSearch(String top, List<Path> states, Progress progress, Consumer<String> remarks) {
         this.top = top;
+        this.states = states;
         this.progress = progress;
         this.remarks = remarks;
+        deletions = new Deletions(top);
     }
 
-    Result run(List<Path> states) throws IOException {
-        for (Path state : states) {
-            Path work = Files.createTempDirectory("zkRestore");
+    void run() throws IOException {
+        for (int i = 0; i < states.size(); i++) {
+            Path state = states.get(i);
+            End before = end;
+            String conflict = before == null
+                    ? null
+                    : new HistoryCheck(progress, remark -> {}).conflictIn(List.of(states.get(before.backup()), state));
             try {
-                PastState.observe(state, work, progress, (replay, start) -> begin(state, replay, start), this::finish);
+                PastState.observe(state, progress, new Pass(i, conflict));
             } catch (PastState.UnusableException e) {
                 addProblem(state, String.valueOf(e.getMessage()));
-            } finally {
-                DirectoryReplacement.deleteTree(work);
             }
         }
-        return new Result(
-                finder.finish(),
-                finder.largestRoutine(),
-                first == null || end == null ? null : new BackupReport.Range(first, end.moment()),
-                problems);
+        deletions.endAll();
     }
 
-    private void begin(Path state, PastState replay, Moment start) {
-        End before = end;
-        if (before == null) {
-            first = start;
-        } else if (start.zxid() > before.moment().zxid()) {
-            bridgeGap(before, start, count(replay, before.moment().zxid()));
-        } else if (start.zxid() < before.moment().zxid()
-                        && start.timeMillis() - PastState.APPLY_LAG_MILLIS
-                                > before.moment().timeMillis()
-                || start.zxid() < BackupFiles.zxidOf(before.backup())) {
-            remarks.accept(state + " is of another ensemble or history than " + before.backup());
-            finder.beginOtherHistory();
-            end = null;
-        }
-        new SubtreeWatcher(top, state, end == null ? -1 : end.moment().zxid(), replay, finder).register();
+    /** What was searched; null if no backup is usable. */
+    BackupReport.@Nullable Range range() {
+        return first == null || end == null ? null : new BackupReport.Range(first, end.moment());
     }
 
-    private void bridgeGap(End before, Moment start, long znodes) {
-        Moment from = before.moment();
-        remarks.accept("no backup has the writes between " + from + " and " + start);
-        if (znodes < before.znodes()) {
-            finder.vanished(
-                    new Deletion.Start(before.backup(), from.zxid() + 1, from.timeMillis(), "in a gap between backups"),
-                    before.znodes() - znodes,
-                    start.timeMillis(),
-                    znodes == 0);
-        }
+    /** Whether the backups of another history than the newest reach as far as this time. */
+    boolean hasOtherHistoryAt(long timeMillis) {
+        return timeMillis <= otherHistoryMillis;
     }
 
-    private void finish(PastState replay, BackupReport report) {
-        Moment last = Objects.requireNonNull(report.range()).last();
-        if (end == null || last.zxid() >= end.moment().zxid()) {
-            end = new End(report.file(), last, count(replay, Long.MAX_VALUE));
-        }
-        if (report.problem() != null) {
-            addProblem(report.file(), report.problem());
+    /** Whether a znode is in the subtree or above it. */
+    boolean concerns(String path) {
+        return (SubtreeRestore.isBelow(path, top) || SubtreeRestore.isBelow(top, path))
+                && !SubtreeRestore.isBelow(path, SubtreeRestore.SYSTEM);
+    }
+
+    /** The highest of all znodes that have had this path. */
+    int highestCounter(String path) {
+        return (int) counters.get(path, 0);
+    }
+
+    void sawCounter(String path, int counter) {
+        if (counter != 0 && Integer.compareUnsigned(counter, highestCounter(path)) > 0) {
+            counters.put(path, counter);
         }
     }
 
@@ -109,21 +102,117 @@ final class DeletionSearch {
         }
     }
 
-    /** Also tells the finder about writes after {@code knownZxid}, because going back before a gap loses those. */
-    private long count(PastState replay, long knownZxid) {
-        long[] znodes = {0};
+    /** The replay of one backup. */
+    private final class Pass implements SteppedReplay.Observer {
+        private final int backup;
+        /** Why it does not continue the history so far, or null. */
+        private final @Nullable String conflict;
+
+        private @Nullable SubtreeWatcher watcher;
+
+        Pass(int backup, @Nullable String conflict) {
+            this.backup = backup;
+            this.conflict = conflict;
+        }
+
+        @Override
+        public void loaded(SteppedReplay replay, Moment start) {
+            End before = end;
+            boolean followsGap =
+                    before != null && start.zxid() > before.moment().zxid();
+            if (before == null) {
+                first = start;
+            } else {
+                if (followsGap) {
+                    bridgeGap(before, start, replay);
+                }
+                if (conflict != null) {
+                    remarks.accept(conflict);
+                    deletions.endAll();
+                    otherHistoryMillis =
+                            Math.max(otherHistoryMillis, before.moment().timeMillis());
+                    end = null;
+                }
+            }
+            if (end == null || followsGap) {
+                forEachZnode(replay, (path, node) -> sawCounter(path, node.cversion));
+            }
+            long knownZxid = end == null ? -1 : end.moment().zxid();
+            watcher = new SubtreeWatcher(DeletionSearch.this, backup, knownZxid, replay);
+        }
+
+        @Override
+        public void changed(SteppedReplay replay, Command request, int eventType, String path, long zxid) {
+            Objects.requireNonNull(watcher).changed(replay, request, eventType, path, zxid);
+        }
+
+        @Override
+        public void afterRequest(SteppedReplay replay, long number, Command request, long timeMillis) {
+            Objects.requireNonNull(watcher).afterRequest(replay, number, request, timeMillis);
+        }
+
+        @Override
+        public void finished(SteppedReplay replay, BackupReport report) {
+            Moment last = Objects.requireNonNull(report.range()).last();
+            if (end == null || last.zxid() >= end.moment().zxid()) {
+                PathList znodes = new PathList(lists);
+                if (backup + 1 < states.size() && BackupFiles.zxidOf(states.get(backup + 1)) > last.zxid()) {
+                    forEachZnode(replay, (path, node) -> znodes.add(path));
+                }
+                end = new End(backup, last, znodes);
+            }
+            if (report.problem() != null) {
+                addProblem(report.file(), report.problem());
+            }
+        }
+    }
+
+    private void bridgeGap(End before, Moment start, SteppedReplay replay) {
+        remarks.accept("no backup has the writes between " + before.moment() + " and " + start);
+        deletions.endAll();
+        List<String> above = new ArrayList<>();
+        long znodes = 0;
+        boolean withTop = false;
+        while (!before.znodes().isEmpty()) {
+            String path = before.znodes().remove();
+            SteppedReplay.Stat stat = replay.stat(path);
+            if (stat != null && stat.czxid() <= before.moment().zxid()) {
+                continue;
+            }
+            if (SubtreeRestore.isBelow(path, top)) {
+                log.add(new DeleteLog.Entry(before.backup(), DeleteLog.AFTER_END, deletions.nextNumber(), path));
+                znodes++;
+                withTop |= path.equals(top);
+            } else {
+                above.add(path);
+            }
+        }
+        for (String path : above) { // last, because they are needed only as the parents of the others
+            log.add(new DeleteLog.Entry(before.backup(), DeleteLog.AFTER_END, DeleteLog.NO_DELETION, path));
+        }
+        if (znodes > 0) {
+            deletions.vanished(before.moment(), start, znodes, withTop);
+        }
+    }
+
+    private void forEachZnode(SteppedReplay replay, BiConsumer<String, Node> visitor) {
         try (StoredTree tree = replay.tree()) {
-            progress.begin("counting znodes", tree.nodeCount());
+            progress.begin("reading znodes", tree.nodeCount());
             tree.forEachNode((path, node) -> {
-                if (SubtreeRestore.isBelow(path, top) && !Owner.isSession(node.owner)) {
-                    znodes[0]++;
-                    if (node.mzxid > knownZxid) {
-                        finder.remember(path, node.mzxid, false);
-                    }
+                if (concerns(path) && !Owner.isSession(node.owner)) {
+                    visitor.accept(path, node);
                 }
                 progress.add(1);
             });
         }
-        return znodes[0];
+    }
+
+    @Override
+    public void close() {
+        try (deletions;
+                log;
+                counters) {
+            lists.close();
+        }
     }
 }

@@ -8,14 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.lockstep.backup.Restore.Point;
 import org.lockstep.directory.DataDirectory;
+import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
@@ -25,7 +24,6 @@ import org.lockstep.replica.apply.DeadlyRequests;
 import org.lockstep.replica.apply.OfflineReplay;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.BatchReader;
-import org.lockstep.state.Command;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.store.StateFiles;
 import org.lockstep.store.StateStore;
@@ -67,9 +65,9 @@ final class PastState {
     private Moment verified;
     private long batchMillis;
     private Path next;
-    private BiConsumer<PastState, Moment> onLoaded = (past, first) -> { };
-    private final Command request = new Command();
-    private int requestsRead;
+    /** Both are null unless somebody observes each request. */
+    private SteppedReplay.Observer observer;
+    private SteppedReplay steps;
 
     /** The state file itself is missing or damaged. */
     static final class UnusableException extends IOException {
@@ -137,40 +135,38 @@ final class PastState {
         }
     }
 
-    /** Replays everything, and lets the caller inspect the state before and after that. */
-    static void observe(Path state, Path work, Progress progress, BiConsumer<PastState, Moment> before,
-            BiConsumer<PastState, BackupReport> after) throws IOException {
+    /** Replays as far as {@code observer} wants. */
+    static void observe(Path state, Progress progress, SteppedReplay.Observer observer) throws IOException {
         PastState past = new PastState(state, Point.LATEST, progress);
-        past.onLoaded = before;
-        past.replay(work, report -> {
-            after.accept(past, report);
-            return report;
+        past.observer = observer;
+        past.replayInScratch(report -> observer.finished(past.steps, report));
+    }
+
+    /** Replays everything up to any damage, and hands out the tree. */
+    static void readLast(Path state, Progress progress, Consumer<StoredTree> reader) throws IOException {
+        PastState past = new PastState(state, Point.LATEST, progress);
+        past.replayInScratch(report -> {
+            try (StoredTree tree = past.tree()) {
+                reader.accept(tree);
+            }
         });
     }
 
-    StateMachine machine() {
-        return machine;
-    }
-
-    /** The tree before or after the replay. The caller closes it. */
-    StoredTree tree() {
-        return new StoredTree(stored.snapshot(Long.MAX_VALUE));
-    }
-
-    /** The request that is firing a watch. */
-    Command currentRequest() {
+    private void replayInScratch(Consumer<BackupReport> after) throws IOException {
+        Path work = Files.createTempDirectory("zkRestore");
         try {
-            for (; requestsRead <= replay.currentRequest().number(); requestsRead++) {
-                batch.next(request);
-            }
-            return request;
-        } catch (MalformedRecordException e) {
-            throw new IllegalStateException("cannot decode a request that was just applied", e);
+            replay(work, report -> {
+                after.accept(report);
+                return report;
+            });
+        } finally {
+            DirectoryReplacement.deleteTree(work);
         }
     }
 
-    long currentTimeMillis() {
-        return batchMillis;
+    /** The tree after the replay. The caller closes it. */
+    private StoredTree tree() {
+        return new StoredTree(stored.snapshot(Long.MAX_VALUE));
     }
 
     private <T> T replay(Path work, Outcome<T> outcome) throws IOException {
@@ -178,7 +174,7 @@ final class PastState {
             directory.markFeatureLevel(SharedSettings.LEVEL_TABLES); // only this release reads the scratch state
             KeptState.Head head = load(state, directory);
             if (until.timeMillis() < head.timeMillis()) {
-                throw new ZooKeeperDataException(state + " was saved at " + Instant.ofEpochMilli(head.timeMillis())
+                throw new ZooKeeperDataException(state + " was saved at " + Moment.format(head.timeMillis())
                         + ", after the requested time; use an older backup");
             }
             try (StateStore opened = StateStore.open(directory, StorageOptions.DEFAULT, new MetricRegistry())) {
@@ -193,7 +189,10 @@ final class PastState {
                 Moment first = new Moment(machine.lastZxid(), head.timeMillis());
                 last = first;
                 verified = first;
-                onLoaded.accept(this, first);
+                if (observer != null) {
+                    steps = new SteppedReplay(machine, opened, replay, observer);
+                    observer.loaded(steps, first);
+                }
                 String problem = applyOrder();
                 OfflineReplay.checkpoint(machine, at, opened::write);
                 return outcome.of(new BackupReport(state, new BackupReport.Range(first, last), problem, remarks, next));
@@ -337,10 +336,14 @@ final class PastState {
     private void apply(Slot slot) {
         try {
             batch.wrap(slot.payload(), 0, slot.payload().length);
-            requestsRead = 0;
             batchMillis = batch.timeMillis();
             isReached |= batchMillis > until.timeMillis();
-            isReached = isReached || !replay.applyUpTo(slot, until.zxid());
+            if (steps == null) {
+                isReached = isReached || !replay.applyUpTo(slot, until.zxid());
+            } else {
+                steps.apply(slot);
+                isReached = observer.isDone();
+            }
         } catch (MalformedRecordException e) {
             throw new ZooKeeperDataException("slot " + slot.position() + " was written by another release: " + e.getMessage());
         }

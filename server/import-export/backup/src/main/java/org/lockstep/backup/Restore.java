@@ -58,7 +58,7 @@ public final class Restore {
             throws IOException {
         Path backup = source;
         if (Files.isDirectory(source)) {
-            backup = BackupChoice.choose(source, point, remarks);
+            backup = BackupChoice.choose(source, point, progress, remarks);
             remarks.accept("using " + backup);
         }
         return new Restore(backup, point, progress, remarks);
@@ -108,17 +108,6 @@ public final class Restore {
      */
     public void toServer(Target server, String path, boolean dryRun, boolean deletes, Consumer<String> out)
             throws IOException {
-        withSubtree(server, path, dryRun, deletes, out, SubtreeRestore::run);
-    }
-
-    /** What to do with a subtree once it is loaded. */
-    interface SubtreeAction {
-        void run(SubtreeRestore subtree, SubtreeRestore.Connecting connecting) throws IOException;
-    }
-
-    void withSubtree(
-            Target server, String path, boolean dryRun, boolean deletes, Consumer<String> out, SubtreeAction action)
-            throws IOException {
         Path work = isContinuous() ? Files.createTempDirectory("zkRestore") : null;
         try (SubtreeRestore restore =
                 new SubtreeRestore(path, dryRun, deletes, RestoreSpace.UNCHECKED, progress, out)) {
@@ -128,17 +117,23 @@ public final class Restore {
             } catch (IOException e) {
                 throw damaged(snapshot, e);
             }
-            action.run(restore, () -> new ClientZnodes(server));
-        } catch (Znodes.FailedException e) {
-            throw new ZooKeeperDataException(
-                    "a request to " + server + " failed: " + e.getMessage()
-                            + "; the restore is incomplete; run the same command again to resume",
-                    e);
+            try {
+                restore.run(() -> new ClientZnodes(server));
+            } catch (Znodes.FailedException e) {
+                throw failure(server, restore, e);
+            }
         } finally {
             if (work != null) {
                 DirectoryReplacement.deleteTree(work);
             }
         }
+    }
+
+    static ZooKeeperDataException failure(Target server, SubtreeRestore restore, Znodes.FailedException e) {
+        String outcome = restore.mayHaveWritten() ? "; the restore is incomplete" : "; nothing was written";
+        String retry = restore.mayHaveWritten() ? "; run the same command again to resume" : "; try again";
+        return new ZooKeeperDataException(
+                "a request to " + server + " failed: " + e.getMessage() + outcome + (e.isTransient() ? retry : ""), e);
     }
 
     private boolean isContinuous() throws IOException {

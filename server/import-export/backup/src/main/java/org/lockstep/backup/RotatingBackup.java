@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class RotatingBackup {
     private @Nullable RunningBackup previous;
     private Stage stage = Stage.UNVERIFIED;
     private boolean lastWasDamaged;
+    private @Nullable String credentials;
     /** The newest backup that is not suspected of damage. */
     private volatile @Nullable RunningBackup restorable;
 
@@ -68,7 +70,8 @@ public final class RotatingBackup {
         try (RotationDirectory directory = new RotationDirectory(path)) {
             try {
                 checks.attempt("delete old temporary files", directory::deleteLeftovers);
-                starts.attempt("resume the last backup, so a new one starts", () -> resume(directory));
+                takeNewPassword();
+                tryToResume(directory);
                 while (true) {
                     step(directory);
                     Thread.sleep(POLL_MILLIS);
@@ -90,10 +93,14 @@ public final class RotatingBackup {
         if (previous != null && !previous.isRunning()) {
             previous = null;
         }
-        if (current == null || !current.isRunning()) {
-            if (current != null && current.takeDenial()) {
-                postponeNextStart();
-            }
+        if (current != null && !current.isRunning() && current.takeDenial()) {
+            postponeNextStart("the password file changes or ");
+        }
+        if (isStopped() && takeNewPassword()) {
+            starts.postpone(Duration.ZERO);
+            tryToResume(directory);
+        }
+        if (isStopped()) {
             tryToStartNext(directory);
         }
         RunningBackup backup = current;
@@ -105,6 +112,21 @@ public final class RotatingBackup {
         if (backup.isRunning() && previous == null && (stage == Stage.DAMAGED || isDue(backup))) {
             tryToStartNext(directory);
         }
+    }
+
+    private boolean isStopped() {
+        return current == null || !current.isRunning();
+    }
+
+    /** Whether the configured password has changed since the last call. */
+    private boolean takeNewPassword() {
+        String before = credentials;
+        credentials = servers.get(0).configuredCredentials();
+        return !Objects.equals(before, credentials);
+    }
+
+    private void tryToResume(RotationDirectory directory) throws InterruptedException {
+        starts.attempt("resume the last backup, so a new one starts", () -> resume(directory));
     }
 
     private void tryToStartNext(RotationDirectory directory) throws InterruptedException {
@@ -125,10 +147,11 @@ public final class RotatingBackup {
         }
     }
 
-    private void postponeNextStart() {
+    private void postponeNextStart(String otherEvent) {
         Duration pause = shorter(period, SLOW_RETRY);
         starts.postpone(pause);
-        log.accept("The next backup starts in " + pause.toSeconds() + " s, or when this command is restarted");
+        log.accept("The next backup starts in " + pause.toSeconds() + " s, or when " + otherEvent
+                + "this command is restarted");
     }
 
     /** Without a transaction, the new backup would be the same as this one, and have its name. */
@@ -201,7 +224,7 @@ public final class RotatingBackup {
             stage = Stage.DAMAGED;
             log.accept("Verification failed, so no backup is deleted: " + report.problem());
             if (lastWasDamaged) {
-                postponeNextStart();
+                postponeNextStart("");
             }
         }
         lastWasDamaged = stage == Stage.DAMAGED;

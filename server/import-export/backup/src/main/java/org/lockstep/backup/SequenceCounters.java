@@ -14,7 +14,7 @@ import org.lockstep.zkfiles.ZooKeeperDataException;
 @NullMarked
 final class SequenceCounters {
     static final String CHILD = "lockstep-restore";
-    private static final long MAX_STEPS = 10_000_000;
+    static final long MAX_STEPS = 10_000_000;
 
     private final Znodes server;
     private @Nullable String firstFailure;
@@ -25,7 +25,16 @@ final class SequenceCounters {
 
     /** A failure is kept for {@link #finish}, so that it does not leave the other counters behind. */
     void raise(String path, int counter) {
-        Znodes.Found found = counter == 0 ? null : server.find(path);
+        Znodes.Found found;
+        try {
+            found = counter == 0 ? null : server.find(path);
+        } catch (Znodes.FailedException e) {
+            if (e.isTransient()) {
+                throw e;
+            }
+            fail(path, String.valueOf(e.getMessage()));
+            return;
+        }
         if (found == null || found.isEphemeral()) {
             return;
         }
@@ -53,15 +62,18 @@ final class SequenceCounters {
 
     private void fail(String path, String why) {
         if (firstFailure == null) {
-            firstFailure = "cannot raise the sequence counter of " + path + " (" + why + ")";
+            firstFailure = problem(path, why);
         }
+    }
+
+    static String problem(String path, String why) {
+        return "cannot raise the sequence counter of " + path + " (" + why + "), so sequential creates there may"
+                + " collide; repeat the restore as the super user at feature level 4, or restore into a new data directory";
     }
 
     void finish() {
         if (firstFailure != null) {
-            throw new ZooKeeperDataException(
-                    firstFailure + ", so sequential creates there may collide; repeat the restore"
-                            + " as the super user at feature level 4, or restore into a new data directory");
+            throw new ZooKeeperDataException(firstFailure);
         }
     }
 }

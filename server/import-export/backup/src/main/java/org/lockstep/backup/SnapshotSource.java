@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -33,7 +34,9 @@ public final class SnapshotSource {
 
     private final String server;
     private final Locator locator;
-    private final String credentials;
+    private final Supplier<String> configured;
+    /** Stays in use until the server denies it, because the file and the servers do not change at the same moment. */
+    private volatile String credentials;
     private final Duration timeout;
     private HttpClient http;
 
@@ -95,14 +98,19 @@ public final class SnapshotSource {
      * @param timeout how long the server may send nothing: a machine that has lost its power ends no connection
      */
     public SnapshotSource(String server, String credentials, Duration timeout) {
-        this(server, () -> server.contains("://") ? server : "http://" + server, credentials, timeout);
+        this(server, () -> server.contains("://") ? server : "http://" + server, () -> credentials, timeout);
     }
 
-    /** The same, for a server whose URL is looked up before each request. {@code server} is its name in messages. */
-    public SnapshotSource(String server, Locator locator, String credentials, Duration timeout) {
+    /**
+     * The same, for a server whose URL is looked up before each request. {@code server} is its name in messages.
+     *
+     * @param credentials is asked again when the server denies access, on any thread
+     */
+    public SnapshotSource(String server, Locator locator, Supplier<String> credentials, Duration timeout) {
         this.server = server;
         this.locator = locator;
-        this.credentials = credentials == null ? ANYBODY : credentials;
+        this.configured = credentials;
+        this.credentials = credentials.get();
         this.timeout = timeout;
     }
 
@@ -129,6 +137,11 @@ public final class SnapshotSource {
         throw failure;
     }
 
+    /** What the operator has configured by now; null for no password. */
+    String configuredCredentials() {
+        return configured.get();
+    }
+
     /** Asks for a snapshot with these parameters. */
     HttpResponse<InputStream> ask(String parameters) throws IOException, InterruptedException {
         return ask(parameters, timeout);
@@ -137,11 +150,25 @@ public final class SnapshotSource {
     /** The same with a timeout of at most {@code patience}. */
     HttpResponse<InputStream> ask(String parameters, Duration patience) throws IOException, InterruptedException {
         Duration limit = patience.compareTo(timeout) < 0 ? patience : timeout;
+        String tried = credentials;
+        try {
+            return send(parameters, limit, tried);
+        } catch (RefusedException e) {
+            String latest = e.isDenied() ? configured.get() : null;
+            if (latest == null || latest.equals(tried)) {
+                throw e;
+            }
+            credentials = latest;
+            return send(parameters, limit, latest);
+        }
+    }
+
+    private HttpResponse<InputStream> send(String parameters, Duration limit, String user) throws IOException, InterruptedException {
         String url = locator.url();
         HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/commands/snapshot?" + parameters))
-                .header("Authorization", authorization()).timeout(limit).build();
+                .header("Authorization", authorization(user == null ? ANYBODY : user)).timeout(limit).build();
         try {
-            return accepted(client(url).send(request, head -> new TimedBody(limit)));
+            return accepted(client(url).send(request, head -> new TimedBody(limit)), user);
         } catch (HttpTimeoutException e) {
             throw e instanceof HttpConnectTimeoutException ? e : TimedBody.timedOut(limit);
         } catch (RefusedException e) {
@@ -153,7 +180,7 @@ public final class SnapshotSource {
     }
 
     /** ZooKeeper knows only the digest scheme, whose header can carry nothing but visible ASCII characters. */
-    private String authorization() {
+    private static String authorization(String credentials) {
         return credentials.matches("[!-~]*") ? "digest " + credentials
                 : "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
     }
@@ -169,13 +196,14 @@ public final class SnapshotSource {
         }
     }
 
-    private HttpResponse<InputStream> accepted(HttpResponse<InputStream> response) throws IOException {
+    private HttpResponse<InputStream> accepted(HttpResponse<InputStream> response, String user) throws IOException {
         if (response.statusCode() != OK || !"application/octet-stream".equals(response.headers().firstValue("Content-Type").orElse(""))) {
             try (InputStream body = response.body()) {
                 String text = new String(body.readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8).strip();
                 Matcher error = ERROR.matcher(text);
+                String cause = response.statusCode() == FORBIDDEN ? ". Cause: " + Passwords.explainDenial(user) : "";
                 throw new RefusedException(response.statusCode(),
-                        server + " refused to send a snapshot: " + (error.find() ? error.group(1) : text));
+                        server + " refused to send a snapshot: " + (error.find() ? error.group(1) : text) + cause);
             }
         }
         return response;

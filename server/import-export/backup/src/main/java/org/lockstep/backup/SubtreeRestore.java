@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.lockstep.backup.DeletedZnodes.Role;
 import org.lockstep.state.Node;
 import org.lockstep.state.Owner;
 import org.lockstep.state.migration.Migration;
@@ -19,6 +20,7 @@ import org.lockstep.state.migration.WholeState;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Paths;
+import org.lockstep.zkfiles.ScratchNodes;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.TreeNode;
 import org.lockstep.zkfiles.ZooKeeperDataException;
@@ -56,8 +58,15 @@ final class SubtreeRestore implements AutoCloseable {
     private Znodes znodes;
     private boolean isDryRun;
     private boolean isUndelete;
-    /** How many differences of each kind are listed, and how many were found. */
-    private long linesMax = Long.MAX_VALUE;
+    private Function<String, Role> roles = path -> Role.DELETED;
+    private boolean overwrites = true;
+    /** Null unless this pass is a dry run. */
+    private Rehearsal rehearsal;
+    /** The first write that the server would refuse. A dry run reports it after the differences. */
+    private Znodes.FailedException refusal;
+    private String counterProblem;
+    private boolean mayHaveWritten;
+    private boolean listsDifferences = true;
     private final Map<String, Long> countsBySign = new HashMap<>();
     /** The top of the missing subtree that is being compared, or null. Nothing below it needs to be looked up. */
     private String missing;
@@ -101,8 +110,18 @@ final class SubtreeRestore implements AutoCloseable {
         summarize();
     }
 
+    /** For an undelete, which puts its znodes there instead of calling {@link #load}. */
+    ScratchNodes nodes() {
+        return backup.nodes;
+    }
+
+    boolean mayHaveWritten() {
+        return mayHaveWritten;
+    }
+
     private void pass(Connecting connecting) throws IOException {
         differenceCount = 0;
+        extraCount = 0;
         missing = null;
         if (backup.nodes.get(top) == null) {
             throw new ZooKeeperDataException("the backup has no znode " + top + " that can be restored");
@@ -110,6 +129,7 @@ final class SubtreeRestore implements AutoCloseable {
         try (Znodes connected = connecting.connect();
                 ScratchFile lists = new ScratchFile(ScratchFile.defaultDirectory(), space::beforeTemporaryWrite)) {
             znodes = connected;
+            rehearsal = isDryRun && connected instanceof Rehearsal.Server server ? new Rehearsal(server) : null;
             space.beforeFirstChange(() -> estimateGrowth(path -> null), () -> estimateGrowth(znodes::find));
             restore(lists);
         }
@@ -119,27 +139,35 @@ final class SubtreeRestore implements AutoCloseable {
         out.accept(differenceCount + (isDryRun ? " znodes differ below " : " znodes differed below ") + top
                 + (isDryRun ? "; nothing was written" : extraCount > 0 && !deletes ? "; " + extraCount + " of them stay" : "")
                 + (hasNewStats && isWholeTree() ? NEW_STATS : "") + (hasQuotas && isWholeTree() && !isDryRun ? NO_QUOTAS : ""));
+        if (refusal != null) {
+            throw refusal;
+        }
+        if (isDryRun && counterProblem != null) {
+            throw new ZooKeeperDataException(counterProblem);
+        }
     }
 
     /**
-     * Like {@link #run}, but shows a summary before it writes anything, and only creates missing znodes.
+     * Like {@link #run}, but makes a dry run before it writes anything, and ignores surplus znodes.
      *
-     * @return how many existing znodes differ from the backup
+     * @param overwritesExisting whether existing znodes get the data and ACL of the deleted ones
+     * @return how many existing znodes differ from the deleted ones
      */
-    long undelete(Connecting connecting) throws IOException {
+    long undelete(Connecting connecting, Function<String, Role> rolesByPath, boolean overwritesExisting) throws IOException {
         boolean writes = !isDryRun;
         isUndelete = true;
+        roles = rolesByPath;
+        overwrites = overwritesExisting;
         isDryRun = true;
-        linesMax = PREVIEW_LINES;
         pass(connecting);
-        out.accept("To restore: " + countsBySign.getOrDefault("+", 0L) + " missing znodes (+); existing znodes stay as they are");
         long changed = countsBySign.getOrDefault("~", 0L);
-        if (writes) {
+        out.accept("To restore: " + countsBySign.getOrDefault("+", 0L) + " missing znodes (+)"
+                + (overwrites ? ", and the old values of " + changed + " existing ones (~)" : "; existing znodes stay as they are"));
+        if (writes && refusal == null) {
             isDryRun = false;
-            linesMax = 0;
+            listsDifferences = false;
             pass(connecting);
         }
-        extraCount = changed;
         summarize();
         return changed;
     }
@@ -179,6 +207,10 @@ final class SubtreeRestore implements AutoCloseable {
         return top.length() == 1 || path.startsWith(top) && (path.length() == top.length() || path.charAt(top.length()) == '/');
     }
 
+    static boolean isSequential(String path) {
+        return SEQUENTIAL.matcher(path).matches();
+    }
+
     private void restore(ScratchFile lists) {
         RestoredStat.Scope scope = chooseScope();
         if (!isUndelete) {
@@ -190,8 +222,10 @@ final class SubtreeRestore implements AutoCloseable {
         forEach(isDryRun ? "comparing znodes" : "restoring znodes", (path, node) -> compare(path, backup.nodes.load(node), otherAcls));
         changes.send();
         if (isDryRun) {
+            rehearse(check -> counterProblem = check.finish());
             return;
         }
+        mayHaveWritten = true;
         if (znodes.acceptsStats()) {
             setAcls(otherAcls);
             restoreStats(scope);
@@ -218,10 +252,25 @@ final class SubtreeRestore implements AutoCloseable {
         });
     }
 
+    private void rehearse(Consumer<Rehearsal> step) {
+        if (rehearsal == null || refusal != null) {
+            return;
+        }
+        try {
+            step.accept(rehearsal);
+        } catch (Znodes.FailedException e) {
+            if (e.isTransient()) {
+                throw e;
+            }
+            refusal = e;
+        }
+    }
+
     private void removeSurplus(String path) {
         differ("-", path, deletes ? "" : " (stays without --delete)");
         extraCount++;
         if (deletes) {
+            rehearse(check -> check.delete(path));
             changes.add(List.of(new Znodes.Change(OpCode.DELETE, path, null, null, 0, ANY_VERSION)), path.length());
         }
     }
@@ -232,9 +281,16 @@ final class SubtreeRestore implements AutoCloseable {
         Znodes.Found found = lacksParent ? null : znodes.find(path);
         space.beforeGrowth(growthOf(path, node, found));
         if (found == null) {
+            if (roles.apply(path) == Role.SURVIVING_PARENT) {
+                throw new ZooKeeperDataException(path + " is missing, but the backups lack its deletion, so its last data is unknown;"
+                        + " give the directory with the newest backup of these servers, or create that znode first");
+            }
             missing = lacksParent ? missing : path;
             differ("+", path, "");
             restoredFrom = isBelow(restoredFrom, path) ? path : restoredFrom;
+        }
+        rehearse(check -> check.visit(path, node, found, needsCounter(path) ? node.cversion : 0));
+        if (found == null) {
             long ttlMillis = Node.ttlMillis(node.owner);
             int kind = ttlMillis > 0 ? OpCode.CREATE_TTL : node.owner == 0 ? OpCode.CREATE : OpCode.CREATE_CONTAINER;
             int bytes = bytesOf(path, node);
@@ -247,22 +303,36 @@ final class SubtreeRestore implements AutoCloseable {
             }
             return;
         }
-        if (!isBelow(path, top) || found.isEphemeral()) {
+        if (isBelow(path, top) && roles.apply(path) == Role.DELETED) {
+            compareExisting(path, node, found, otherAcls);
+        }
+    }
+
+    private void compareExisting(String path, Node node, Znodes.Found found, PathList otherAcls) {
+        if (found.isEphemeral()) {
+            if (isUndelete) {
+                differ("!", path, " (now an ephemeral znode, which stays)");
+                extraCount++;
+            }
             return;
         }
+        List<Acl> acl = node.acl.entries();
         boolean sameData = Arrays.equals(found.data(), node.data);
         boolean sameAcl = isSame(znodes.acl(path), acl);
         if (sameData && sameAcl) {
             return;
         }
         differ("~", path, sameData ? " (ACL)" : sameAcl ? " (data)" : " (data, ACL)");
-        if (isUndelete) {
+        if (!overwrites) {
+            extraCount++;
             return;
         }
         if (!sameData) {
+            rehearse(Rehearsal::setData);
             changes.add(List.of(new Znodes.Change(OpCode.SET_DATA, path, node.data, null, 0, found.version())), bytesOf(path, node));
         }
         if (!sameAcl) {
+            rehearse(check -> check.setAcl(acl));
             otherAcls.add(found.aversion() + path);
         }
     }
@@ -283,7 +353,7 @@ final class SubtreeRestore implements AutoCloseable {
 
     /** A znode above the restored ones keeps its counter, unless its restored child may have a sequence number. */
     private boolean needsCounter(String path) {
-        return isBelow(path, restoredFrom) || path.equals(Paths.parentOf(restoredFrom)) && SEQUENTIAL.matcher(restoredFrom).matches();
+        return isUndelete || isBelow(path, restoredFrom) || path.equals(Paths.parentOf(restoredFrom)) && isSequential(restoredFrom);
     }
 
     private void restoreStats(RestoredStat.Scope scope) {
@@ -312,9 +382,10 @@ final class SubtreeRestore implements AutoCloseable {
     private void differ(String sign, String path, String how) {
         differenceCount++;
         long count = countsBySign.merge(sign, 1L, Long::sum);
-        if (count <= linesMax) {
+        long linesMax = isUndelete && sign.equals("+") ? PREVIEW_LINES : Long.MAX_VALUE;
+        if (listsDifferences && count <= linesMax) {
             out.accept(sign + " " + path + how);
-        } else if (isDryRun && count == linesMax + 1) {
+        } else if (listsDifferences && count - 1 == linesMax) {
             out.accept(sign + " ...");
         }
     }
@@ -324,10 +395,16 @@ final class SubtreeRestore implements AutoCloseable {
             return;
         }
         Znodes.Change first = batch.get(0);
-        if (batch.size() == 1 && first.kind() == OpCode.SET_DATA) { // as a multi, it may exceed the limit of a request
-            znodes.setData(first.path(), first.data(), first.version());
-        } else {
-            znodes.change(batch);
+        try {
+            if (batch.size() == 1 && first.kind() == OpCode.SET_DATA) { // as a multi, it may exceed the limit of a request
+                znodes.setData(first.path(), first.data(), first.version());
+            } else {
+                znodes.change(batch);
+            }
+            mayHaveWritten = true;
+        } catch (Znodes.FailedException e) {
+            mayHaveWritten |= e.isTransient(); // the reply may have been lost
+            throw e;
         }
     }
 

@@ -1,92 +1,135 @@
 package org.lockstep.backup;
 
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.state.Command;
-import org.lockstep.state.acl.DigestAuth;
-import org.lockstep.state.acl.Identities;
+import org.lockstep.state.WriteRecord;
 import org.lockstep.state.machine.StateMachine;
-import org.lockstep.state.watches.Watcher;
 import org.lockstep.wire.ClientText;
 import org.lockstep.wire.EventType;
 import org.lockstep.wire.JuteReader;
-import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.Paths;
 import org.lockstep.zkfiles.ZooKeeperData;
 
-/**
- * Passes the changes of a subtree's persistent znodes from one replay to a {@link DeletionFinder}. It uses a watch,
- * because the event journal may be turned off, or be smaller than one request.
- */
+/** Tells a {@link DeletionSearch} what each request of one backup has done to the subtree and the znodes above it. */
 @NullMarked
-final class SubtreeWatcher implements Watcher {
-    private static final int PERSISTENT_RECURSIVE = 1;
-    private static final Identities SUPER_USER = new Identities(List.of(DigestAuth.SUPER));
-
+final class SubtreeWatcher {
+    private final DeletionSearch search;
     private final String top;
-    private final Path backup;
+    private final int backup;
     private final long afterZxid;
-    private final PastState replay;
-    private final DeletionFinder finder;
     private final Set<String> ephemerals = new HashSet<>();
+    private final WriteRecord write = new WriteRecord();
+
+    // What the current request has done.
+    private final List<String> deleted = new ArrayList<>();
+    private final List<String> otherwiseGone = new ArrayList<>();
+    private final List<String> parentsOfCreated = new ArrayList<>();
+    private long zxid;
+    private boolean hasChanges;
+    private boolean hasWritten;
+    private boolean hasWrittenPersistent;
 
     /** @param afterZxid changes up to this one are known from an overlapping backup */
-    SubtreeWatcher(String top, Path backup, long afterZxid, PastState replay, DeletionFinder finder) {
-        this.top = top;
+    SubtreeWatcher(DeletionSearch search, int backup, long afterZxid, SteppedReplay replay) {
+        this.search = search;
+        this.top = search.top;
         this.backup = backup;
         this.afterZxid = afterZxid;
-        this.replay = replay;
-        this.finder = finder;
-    }
-
-    void register() {
         StateMachine machine = replay.machine();
-        machine.forEachSession(session -> machine.ephemeralsOf(session).stream()
-                .filter(path -> SubtreeRestore.isBelow(path, top))
-                .forEach(ephemerals::add));
-        JuteReader request = new JuteReader(
-                new JuteWriter().writeString(top).writeInt(PERSISTENT_RECURSIVE).toByteArray());
-        try {
-            machine.read(OpCode.ADD_WATCH, sessionId(), SUPER_USER, request, this, new JuteWriter());
-        } catch (MalformedRecordException e) {
-            throw new IllegalArgumentException("cannot watch " + top, e);
-        }
+        machine.forEachSession(session ->
+                machine.ephemeralsOf(session).stream().filter(search::concerns).forEach(ephemerals::add));
+        replay.watchAll();
     }
 
-    @Override
-    public void onEvent(int type, String path, long zxid) {
-        Command request = replay.currentRequest();
-        if (type == EventType.NODE_CREATED
-                && replay.machine().ephemeralsOf(request.sessionId).contains(path)) {
-            ephemerals.add(path);
+    void changed(SteppedReplay replay, Command request, int type, String path, long changeZxid) {
+        hasChanges = true;
+        zxid = changeZxid;
+        boolean isCreate = type == EventType.NODE_CREATED;
+        if (isCreate && search.concerns(Paths.parentOf(path))) {
+            parentsOfCreated.add(Paths.parentOf(path));
         }
-        boolean isDelete = type == EventType.NODE_DELETED;
-        boolean isEphemeral = isDelete ? ephemerals.remove(path) : ephemerals.contains(path);
-        boolean isInternal =
-                SubtreeRestore.isBelow(path, SubtreeRestore.SYSTEM) || path.endsWith("/" + SequenceCounters.CHILD);
-        if (isEphemeral || isInternal || zxid <= afterZxid) {
+        if (!search.concerns(path) || path.endsWith("/" + SequenceCounters.CHILD)) {
             return;
         }
-        long millis = replay.currentTimeMillis();
-        if (!isDelete) {
-            finder.written(request.sessionId, path, zxid, type == EventType.NODE_CREATED);
-        } else if (request.opcode != OpCode.REAP_NODE || path.equals(top)) {
-            finder.deleted(
-                    request.sessionId,
-                    path,
-                    millis,
-                    path.equals(top),
-                    () -> new Deletion.Start(
-                            backup,
-                            zxid,
-                            millis,
-                            "by " + senderOf(request) + ", starting with " + ClientText.shown(path)));
+        if (isCreate && replay.machine().ephemeralsOf(request.sessionId).contains(path)) {
+            ephemerals.add(path);
         }
+        boolean isInSubtree = SubtreeRestore.isBelow(path, top);
+        if (type != EventType.NODE_DELETED) {
+            hasWritten |= isInSubtree;
+            hasWrittenPersistent |= isInSubtree && !ephemerals.contains(path);
+        } else if (!ephemerals.remove(path)) {
+            boolean hasExpired = request.opcode == OpCode.REAP_NODE && !path.equals(top);
+            (isInSubtree && !hasExpired ? deleted : otherwiseGone).add(path);
+        }
+    }
+
+    void afterRequest(SteppedReplay replay, long number, Command request, long timeMillis) {
+        if (hasChanges && zxid > afterZxid) {
+            report(replay, number, request, timeMillis);
+        } else if (!hasChanges && replay.machine().lastZxid() > afterZxid && namesZnodeToDelete(replay, request)) {
+            search.deletions.failedToDelete(request.sessionId, timeMillis);
+        }
+        deleted.clear();
+        otherwiseGone.clear();
+        parentsOfCreated.clear();
+        hasChanges = false;
+        hasWritten = false;
+        hasWrittenPersistent = false;
+    }
+
+    private void report(SteppedReplay replay, long number, Command request, long timeMillis) {
+        for (String parent : parentsOfCreated) {
+            SteppedReplay.Stat stat = replay.stat(parent);
+            // Without a stat, the same multi has deleted the parent.
+            search.sawCounter(parent, stat == null ? search.highestCounter(parent) + 1 : stat.counter());
+        }
+        if (!deleted.isEmpty()) {
+            long deletion = search.deletions.deleted(
+                    request.sessionId,
+                    new Moment(zxid, timeMillis),
+                    deleted,
+                    () -> "by " + senderOf(request) + ", starting with " + ClientText.shown(deleted.get(0)));
+            deleted.forEach(path -> search.log.add(new DeleteLog.Entry(backup, number, deletion, path)));
+        }
+        otherwiseGone.forEach(path -> search.log.add(new DeleteLog.Entry(backup, number, DeleteLog.NO_DELETION, path)));
+        if (hasWritten) {
+            search.deletions.written(request.sessionId, hasWrittenPersistent);
+        }
+    }
+
+    /** Consumers that race for a queue item fail too, but then the item is gone. */
+    private boolean namesZnodeToDelete(SteppedReplay replay, Command request) {
+        JuteReader in = request.body(new JuteReader());
+        try {
+            if (request.opcode == OpCode.DELETE) {
+                write.read(request.opcode, in);
+                return isDeleteOfExisting(replay);
+            }
+            while (request.opcode == OpCode.MULTI && write.readPart(in)) {
+                if (isDeleteOfExisting(replay)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (MalformedRecordException refusedByTheServer) {
+            return false;
+        }
+    }
+
+    private boolean isDeleteOfExisting(SteppedReplay replay) {
+        String path = write.decodePath();
+        return write.operation().opcode() == OpCode.DELETE
+                && path != null
+                && SubtreeRestore.isBelow(path, top)
+                && replay.stat(path) != null;
     }
 
     private static String senderOf(Command request) {
@@ -110,15 +153,5 @@ final class SubtreeWatcher implements Watcher {
             names.add("identity unknown");
         }
         return "session " + ZooKeeperData.hex(request.sessionId) + ClientText.shown(names.toString());
-    }
-
-    @Override
-    public long sessionId() {
-        return 0;
-    }
-
-    @Override
-    public Identities identities() {
-        return SUPER_USER;
     }
 }

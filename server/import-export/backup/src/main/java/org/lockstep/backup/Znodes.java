@@ -24,7 +24,7 @@ interface Znodes extends AutoCloseable {
     /**
      * One of several changes that are made together or not at all.
      *
-     * @param kind one of {@link org.lockstep.wire.OpCode}: CREATE, CREATE_CONTAINER, CREATE_TTL, SET_DATA, DELETE
+     * @param kind one of {@link org.lockstep.wire.OpCode}: CREATE, CREATE_CONTAINER, CREATE_TTL, SET_DATA, DELETE, CHECK
      * @param acl for what is created
      * @param version the one that is to be replaced
      */
@@ -34,9 +34,26 @@ interface Znodes extends AutoCloseable {
     final class FailedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
+        private final boolean isTransient;
+
         /** @param message says of which node, if it is known */
         FailedException(String message, Throwable cause) {
+            this(message, cause, ErrorCode.CONNECTION_LOSS);
+        }
+
+        FailedException(String message, Throwable cause, int error) {
             super(message, cause);
+            isTransient = switch (error) {
+                case ErrorCode.NO_AUTH, ErrorCode.AUTH_FAILED, ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH, ErrorCode.INVALID_ACL,
+                        ErrorCode.UNIMPLEMENTED, ErrorCode.QUOTA_EXCEEDED, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS,
+                        ErrorCode.BAD_ARGUMENTS -> false;
+                default -> true;
+            };
+        }
+
+        /** Whether the same request may succeed later, without a change of passwords or settings. */
+        boolean isTransient() {
+            return isTransient;
         }
     }
 
@@ -47,6 +64,9 @@ interface Znodes extends AutoCloseable {
             case ErrorCode.SYSTEM_ERROR -> "; a server's disk may be nearly full (see zk_disk_low), so free up space first";
             case ErrorCode.NO_NODE, ErrorCode.NODE_EXISTS, ErrorCode.NOT_EMPTY, ErrorCode.BAD_VERSION ->
                     "; another client may have changed the tree during the restore";
+            case ErrorCode.QUOTA_EXCEEDED -> "; raise the quota above that znode with setquota";
+            case ErrorCode.INVALID_ACL -> "; the servers lack the authentication provider that its ACL names";
+            case ErrorCode.NO_CHILDREN_FOR_EPHEMERALS -> "; its parent is now an ephemeral znode, so stop the client that owns it";
             default -> "";
         };
     }

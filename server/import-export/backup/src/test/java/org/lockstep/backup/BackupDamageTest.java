@@ -141,7 +141,7 @@ class BackupDamageTest {
     void aDirectoryOfZooKeeperIsNotRestoredWithoutItsLogs() throws IOException {
         Path version2 = Files.createDirectory(directory.resolve("version-2"));
         Path copy = Files.copy(snapshot, version2.resolve(snapshot.getFileName()));
-        assertEquals(copy, BackupChoice.choose(version2, Restore.Point.LATEST, output::add));
+        assertEquals(copy, BackupChoice.choose(version2, Restore.Point.LATEST, QUIET, output::add));
 
         Files.createFile(version2.resolve("log.100000008"));
         Exception refusal = assertThrows(

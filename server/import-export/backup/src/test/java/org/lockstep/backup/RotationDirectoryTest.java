@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.lockstep.zkfiles.ZooKeeperDataException;
+import org.lockstep.zkfiles.io.Progress;
 
 /** Which backups a rotation deletes or replaces. */
 class RotationDirectoryTest {
@@ -81,8 +82,9 @@ class RotationDirectoryTest {
             }
         }
         ZooKeeperDataException refusal = assertThrows(
-                ZooKeeperDataException.class, () -> BackupChoice.choose(path, Restore.Point.LATEST, line -> {}));
-        assertTrue(refusal.getMessage().contains("backups of different ensembles"), refusal.getMessage());
+                ZooKeeperDataException.class,
+                () -> BackupChoice.choose(path, Restore.Point.LATEST, Progress.silent(), line -> {}));
+        assertTrue(refusal.getMessage().contains("they name different ensembles"), refusal.getMessage());
     }
 
     @Test

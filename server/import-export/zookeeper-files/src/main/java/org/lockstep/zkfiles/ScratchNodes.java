@@ -104,6 +104,14 @@ public final class ScratchNodes implements AutoCloseable {
         }
     }
 
+    /** Adds a znode with the data, ACL, owner and sequence counter of {@code node}, in place of any other. */
+    public void put(String path, Node node) {
+        TreeNode copy = TreeNode.created(node.czxid, node.ctimeMillis, node.owner, numberOf(node.acl));
+        copy.cversion = node.cversion;
+        setData(copy, node.data);
+        put(path, copy);
+    }
+
     /** Stores the changes to a znode that {@link #get} returned. Its owner must be the same. */
     void update(String path, TreeNode node) {
         nodes.put(keyOf(path), node.encode(path));

@@ -3,9 +3,11 @@ package org.lockstep.zkfiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
 import org.lockstep.state.AclList;
+import org.lockstep.state.Node;
 import org.lockstep.state.migration.TreeDigest;
 import org.lockstep.state.tree.NodeDigest;
 
@@ -23,6 +25,18 @@ public record SnapshotCheck(long zxid, long nodeCount, long sessionCount, long d
     /** As above, of a stream up to its end. */
     public static SnapshotCheck of(InputStream in) throws IOException {
         Sums sums = new Sums();
+        return sums.compare(SnapshotFile.read(in, sums));
+    }
+
+    /** Also hands out each znode, without its data and ACL. */
+    public static SnapshotCheck visit(InputStream in, BiConsumer<String, Node> visitor) throws IOException {
+        Sums sums = new Sums() {
+            @Override
+            public void node(String path, TreeNode node, byte[] data) {
+                super.node(path, node, data);
+                visitor.accept(path, node.toNode(AclList.OPEN, null));
+            }
+        };
         return sums.compare(SnapshotFile.read(in, sums));
     }
 
