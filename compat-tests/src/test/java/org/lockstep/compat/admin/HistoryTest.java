@@ -139,7 +139,11 @@ class HistoryTest {
         create("/acl/deleted", Ids.OPEN_ACL_UNSAFE);
 
         assertEquals(List.of("/acl/deleted", "/acl"), paths(json("/acl")));
-        assertTrue(history(port, "/acl/kept").err().contains("set ZK_AUTH=USER:PASSWORD"));
+        String notes = history(port, "/acl").err();
+        assertTrue(notes.startsWith("ACLs hide changes from you: no password was given; set ZK_AUTH"), notes);
+        assertFalse(notes.contains("all changes"), notes);
+        // Otherwise the flag would confirm a guessed name.
+        assertTrue(json("/acl/kept/guess").get("hidden").isNull());
         // As for a client, whoever knows a name needs no permission above it.
         assertEquals(3, paths(json("/acl/kept/open")).size());
 
@@ -148,6 +152,10 @@ class HistoryTest {
                 .environment("ZK_AUTH", "bob:geheimnis")
                 .run("history", "/acl", config.toString(), "-o", "json");
         assertEquals(13, paths(AdminHttp.JSON.readTree(run.out())).size(), run.toString());
+        run = new ScriptRunner(home, "lockstep")
+                .environment("ZK_AUTH", "bob:wrong")
+                .run("history", "/acl", config.toString());
+        assertTrue(run.err().contains("the password of bob is wrong"), run.toString());
     }
 
     @Test

@@ -68,7 +68,7 @@ final class HistoryCommand extends Tool {
         for (AdminAddress admin : target.adminServers(server, this, connector, user != null)) {
             HistoryResponse history = fetch(connector, admin, user);
             if (history != null) {
-                print(history, user == null);
+                print(history, user);
                 return 0;
             }
         }
@@ -102,12 +102,12 @@ final class HistoryCommand extends Tool {
         return null;
     }
 
-    private void print(HistoryResponse history, boolean anonymous) {
+    private void print(HistoryResponse history, @Nullable String user) {
         if (format.equals("json")) {
             out().println(history.json());
         } else {
             HistoryText.table(history).forEach(out()::println);
-            HistoryText.notes(history, anonymous).forEach(err()::println);
+            HistoryText.notes(history, user).forEach(err()::println);
         }
     }
 }

@@ -15,12 +15,18 @@ import org.lockstep.wire.EventType;
  *
  * @param changes newest first
  * @param truncated whether the search stopped before the journal's oldest record
+ * @param hidden whether ACLs have hidden a change; null if the caller may not learn that
  * @param completeAfterZxid the journal has every change with a higher zxid
  * @param oldestTimeMillis the time of the journal's oldest record; 0 if it is empty
  */
 @NullMarked
 public record History(
-        String path, List<JournalRecord> changes, boolean truncated, long completeAfterZxid, long oldestTimeMillis) {
+        String path,
+        List<JournalRecord> changes,
+        boolean truncated,
+        @Nullable Boolean hidden,
+        long completeAfterZxid,
+        long oldestTimeMillis) {
 
     /** The form for JSON. Zxids and session ids are text, because browsers would round them. */
     public Map<String, @Nullable Object> toMap() {
@@ -28,6 +34,7 @@ public record History(
         map.put("path", path);
         map.put("changes", changes.stream().map(History::describe).toList());
         map.put("truncated", truncated);
+        map.put("hidden", hidden);
         map.put("complete_after_zxid", hex(completeAfterZxid));
         map.put("oldest_time", oldestTimeMillis == 0 ? null : oldestTimeMillis);
         return map;

@@ -40,6 +40,7 @@ public final class HistorySearch {
     private boolean scanned;
     private int pathChars;
     private boolean truncated;
+    private boolean hasHidden;
     private @Nullable History result;
 
     private HistorySearch(Journal journal, String path, int limit, Identities caller) {
@@ -88,13 +89,16 @@ public final class HistorySearch {
         boolean finished = scanned && unchecked.isEmpty();
         truncated |= !finished && System.nanoTime() - startNanos > SEARCH_NANOS_MAX;
         if (finished || truncated) {
-            result = new History(path, changes, truncated, journal.completeAfterZxid(), journal.oldestTimeMillis());
+            Boolean hidden = visibility.mayKnowOfRoot(server) ? hasHidden : null;
+            result = new History(
+                    path, changes, truncated, hidden, journal.completeAfterZxid(), journal.oldestTimeMillis());
         }
         return true;
     }
 
     private void visit(JournalRecord record, ServerFacts server) {
         if (!visibility.allows(record, server)) {
+            hasHidden = true;
             truncated = visibility.isFull();
         } else if (changes.size() == limit || pathChars > PATH_CHARS_MAX) {
             truncated = true;

@@ -4,10 +4,12 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.state.acl.DigestAuth;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.journal.JournalRecord;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.EventType;
+import org.lockstep.wire.Paths;
 
 /**
  * Decides which changes a caller sees. It must have had READ permission on the znode at the time. A path also reveals
@@ -46,6 +48,16 @@ final class Visibility {
     /** Whether the scan must stop, because too many unreadable znodes have to be remembered. */
     boolean isFull() {
         return hiddenBytes > HIDDEN_BYTES_MAX;
+    }
+
+    /**
+     * Whether the caller may learn that changes at or below the root are hidden from it. Otherwise it could test
+     * guesses of the names that a protected znode once had below it.
+     */
+    boolean mayKnowOfRoot(ServerFacts server) {
+        return caller.contains(DigestAuth.SUPER)
+                || server.exists(root, caller) != ErrorCode.NO_NODE
+                || server.exists(Paths.parentOf(root), caller) == ErrorCode.OK;
     }
 
     private boolean mayListAncestors(JournalRecord record, ServerFacts server) {

@@ -195,6 +195,7 @@ function changeRow(change) {
 function historyNote(answer) {
     const empty = answer.changes.length === 0 ? 'No changes that you may read. ' : '';
     return (answer.truncated ? 'Older changes are left out: select a znode further down, or use lockstep history. ' : empty)
+        + (answer.hidden ? 'ACLs hide changes from you: sign in, or check the password. ' : '')
         + 'The journal has all changes after zxid ' + answer.complete_after_zxid
         + (answer.oldest_time ? ', and reaches back to ' + new Date(answer.oldest_time).toLocaleString() : '') + '.';
 }

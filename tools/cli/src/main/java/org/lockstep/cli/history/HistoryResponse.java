@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.backup.Passwords;
 import org.lockstep.cli.connect.Connector;
 import org.lockstep.server.http.Json;
 
@@ -47,13 +48,13 @@ public record HistoryResponse(String json, Map<?, ?> fields) {
                     "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
         }
         try {
-            return read(connection);
+            return read(connection, credentials);
         } finally {
             connection.disconnect();
         }
     }
 
-    private static HistoryResponse read(HttpURLConnection connection) throws IOException {
+    private static HistoryResponse read(HttpURLConnection connection, @Nullable String user) throws IOException {
         int status = connection.getResponseCode();
         if (status == HttpURLConnection.HTTP_NOT_FOUND) {
             throw new RefusedException("it keeps no history: it is Apache ZooKeeper, an older release of Lockstep,"
@@ -71,8 +72,7 @@ public record HistoryResponse(String json, Map<?, ?> fields) {
         if (fields.get("error") instanceof String error) {
             boolean denied =
                     status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN;
-            throw new RefusedException(
-                    error + (denied ? " (this command reads ZK_SUPER_PASSWORD_FILE, or ZK_AUTH=USER:PASSWORD)" : ""));
+            throw new RefusedException(error + (denied ? ". Cause: " + Passwords.explainDenial(user) : ""));
         }
         throw new IOException("unexpected response with HTTP status " + status);
     }

@@ -1,24 +1,19 @@
 package org.lockstep.cli.history;
 
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.backup.Moment;
+import org.lockstep.backup.Passwords;
 import org.lockstep.wire.ClientText;
 
 /** Formats a history for a terminal, with times in the local zone. */
 @NullMarked
 public final class HistoryText {
     private static final List<String> HEADINGS = List.of("TIME", "ZXID", "CHANGE", "BY", "PATH");
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
-                    "uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
-            .withZone(ZoneId.systemDefault());
 
     private HistoryText() {}
 
@@ -36,15 +31,25 @@ public final class HistoryText {
         return rows.size() == 1 ? List.of() : align(rows);
     }
 
-    /** Says what the table may lack. */
-    public static List<String> notes(HistoryResponse history, boolean anonymous) {
+    /**
+     * Says what the table may lack.
+     *
+     * @param user the {@code USER:PASSWORD} that was sent, or null
+     */
+    public static List<String> notes(HistoryResponse history, @Nullable String user) {
         List<String> notes = new ArrayList<>();
         Map<?, ?> fields = history.fields();
         if (Boolean.TRUE.equals(fields.get("truncated"))) {
             notes.add("Older changes are left out. Raise --limit, or give a longer path.");
         } else if (changes(history).isEmpty()) {
-            notes.add("No changes at or below " + text(fields.get("path")) + " that you may read."
-                    + (anonymous ? " For protected znodes, set ZK_AUTH=USER:PASSWORD." : ""));
+            notes.add("No changes at or below " + text(fields.get("path")) + " that you may read.");
+        }
+        if (Boolean.TRUE.equals(fields.get("hidden"))) {
+            notes.add("ACLs hide changes from you: " + Passwords.explainDenial(user) + ".");
+            return notes;
+        }
+        if (fields.get("hidden") == null) { // also from an older server
+            notes.add("ACLs may hide changes from anybody but the super user, and a wrong password counts as none.");
         }
         Object oldest = fields.get("oldest_time");
         notes.add("The journal has all changes after zxid " + text(fields.get("complete_after_zxid"))
@@ -71,7 +76,7 @@ public final class HistoryText {
     }
 
     private static String time(@Nullable Object millis) {
-        return millis instanceof Number number ? TIME.format(Instant.ofEpochMilli(number.longValue())) : "-";
+        return millis instanceof Number number ? Moment.format(number.longValue()) : "-";
     }
 
     private static String text(@Nullable Object value) {
