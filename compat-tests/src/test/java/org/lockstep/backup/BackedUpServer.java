@@ -130,6 +130,16 @@ final class BackedUpServer implements AutoCloseable {
                         .toArray(String[]::new));
     }
 
+    /** Follows the tool's suggestion if it asks, as it does if a busy machine has stalled the deletes. */
+    void undeleteAll(String path) throws Exception {
+        awaitBackedUp();
+        ScriptRunner.Run run =
+                lockstep.run("restore", backups.toString(), "--undelete", path, "--server", server.connectString());
+        if (run.code() != 0) {
+            undelete(0, path, "--deletion", suggestedRange(run.toString()));
+        }
+    }
+
     /** Creates {@code top/dI/nJ}. Each znode's data is its path. */
     static void createTree(ZooKeeper client, String top, int parents, int children) throws Exception {
         client.multi(List.of(create(top)));

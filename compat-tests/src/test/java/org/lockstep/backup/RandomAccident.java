@@ -43,7 +43,8 @@ final class RandomAccident {
 
     private final Map<String, Integer> counters = new HashMap<>();
     private final Map<String, Integer> highestCounters = new HashMap<>();
-    private final List<Long> attemptZxids = new ArrayList<>();
+    private final List<Long> accidentZxids = new ArrayList<>();
+    private long lastAttemptZxid;
     private int uniqueNumber;
 
     private record Value(String data, List<ACL> acl) {}
@@ -77,9 +78,12 @@ final class RandomAccident {
         }
     }
 
-    /** What an operator who knows the accident would give to {@code --deletion}. */
-    Undelete.Zxids accident() {
-        return new Undelete.Zxids(attemptZxids.get(0), attemptZxids.get(attemptZxids.size() - 1));
+    /** What an operator who knows the accident picks from the tool's list. A stall can split an attempt in two. */
+    Undelete.Zxids accidentIn(List<String> listing) {
+        long last = accidentZxids.stream()
+                .filter(zxid -> listing.stream().anyMatch(line -> line.startsWith("Deletion 0x%x:".formatted(zxid))))
+                .reduce(lastAttemptZxid, Math::max);
+        return new Undelete.Zxids(accidentZxids.get(0), last);
     }
 
     private void createSkeleton() throws Exception {
@@ -144,10 +148,10 @@ final class RandomAccident {
             operator.multi(batch.stream().map(path -> Op.delete(path, -1)).toList());
             batch.forEach(path -> lost.putIfAbsent(path, live.get(path)));
             batch.forEach(live::remove);
-            if (isFirst) {
-                Stat parent = app.exists(Paths.parentOf(batch.get(batch.size() - 1)), false);
-                attemptZxids.add(parent.getPzxid());
-            }
+            long zxid = app.exists(Paths.parentOf(batch.get(batch.size() - 1)), false)
+                    .getPzxid();
+            accidentZxids.add(zxid);
+            lastAttemptZxid = isFirst ? zxid : lastAttemptZxid;
             if (live.size() > survivors) {
                 work(random.nextInt(3), false);
             }

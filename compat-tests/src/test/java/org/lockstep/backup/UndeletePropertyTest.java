@@ -57,7 +57,9 @@ class UndeletePropertyTest {
         boolean overwrites = seed % 2 == 0;
         String user = seed % 3 == 0 ? null : "super:secret";
         Restore.Target target = new Restore.Target(site.server.connectString(), user, Map.of());
-        Undelete undelete = new Undelete(site.backups, accident.top, LATER, Progress.silent(), line -> {}, line -> {});
+        List<String> listing = new ArrayList<>();
+        Undelete undelete =
+                new Undelete(site.backups, accident.top, LATER, Progress.silent(), listing::add, line -> {});
         boolean hasAsked = false;
         try {
             undelete.run(target, null, false, overwrites);
@@ -65,7 +67,7 @@ class UndeletePropertyTest {
             hasAsked = true;
             assertContains(question.getMessage(), "--deletion");
             accident.assertUnchanged();
-            undelete.run(target, accident.accident(), false, overwrites);
+            undelete.run(target, accident.accidentIn(listing), false, overwrites);
         }
         accident.assertUndone(overwrites);
         return !hasAsked;

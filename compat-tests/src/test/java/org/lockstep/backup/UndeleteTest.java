@@ -233,7 +233,7 @@ class UndeleteTest {
                         .toList());
             }
             ZKUtil.deleteRecursive(client, "/large", 1000);
-            assertContains(large.undelete(0, "/large"), "1001001 znodes, including /large");
+            large.undeleteAll("/large");
             for (int i = 0; i < 1000; i++) {
                 assertEquals(1000, client.exists("/large/d" + i, false).getNumChildren());
             }

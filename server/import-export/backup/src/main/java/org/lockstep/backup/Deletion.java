@@ -12,6 +12,7 @@ import org.lockstep.wire.MalformedRecordException;
  * @param zxid of its first delete
  * @param description who deleted what
  * @param removedTop whether the top of the subtree is among its znodes
+ * @param endedWithWrite whether its session went on to write to the subtree, so that it had not merely stalled
  * @param writesBefore how many requests had written to the subtree when it began
  * @param writesAtEnd the same at its last delete
  */
@@ -26,6 +27,7 @@ record Deletion(
         long znodes,
         Shape shape,
         boolean removedTop,
+        boolean endedWithWrite,
         long writesBefore,
         long writesAtEnd) {
 
@@ -44,7 +46,7 @@ record Deletion(
     byte[] encode() {
         JuteWriter out = new JuteWriter().writeLong(number).writeLong(zxid).writeLong(session);
         out.writeString(description).writeLong(startMillis).writeLong(endMillis).writeLong(znodes);
-        out.writeInt(shape.ordinal()).writeBoolean(removedTop);
+        out.writeInt(shape.ordinal()).writeBoolean(removedTop).writeBoolean(endedWithWrite);
         return out.writeLong(writesBefore).writeLong(writesAtEnd).toByteArray();
     }
 
@@ -60,6 +62,7 @@ record Deletion(
                     in.readLong(),
                     in.readLong(),
                     Shape.values()[in.readInt()],
+                    in.readBoolean(),
                     in.readBoolean(),
                     in.readLong(),
                     in.readLong());

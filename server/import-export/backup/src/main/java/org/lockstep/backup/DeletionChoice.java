@@ -67,12 +67,19 @@ record DeletionChoice(Deletion first, Deletion last) implements Predicate<Deleti
     }
 
     private static boolean isQueueWork(Deletion other, Deletion accident) {
-        return other.shape() == Shape.QUEUE_ITEMS && other.session() != accident.session();
+        return other.shape() == Shape.QUEUE_ITEMS && !mayHaveStalled(other, accident);
+    }
+
+    private static boolean mayHaveStalled(Deletion other, Deletion accident) {
+        return other.session() == accident.session() && !other.endedWithWrite();
     }
 
     /** If the accident took only the path itself, whatever emptied that path is part of it. */
     private static boolean isFinishedCleanup(Deletion other, Deletion accident) {
-        return other.shape() == Shape.SUBTREE && other.writesAtEnd() < accident.writesBefore() && accident.znodes() > 1;
+        return other.shape() == Shape.SUBTREE
+                && !mayHaveStalled(other, accident)
+                && other.writesAtEnd() < accident.writesBefore()
+                && accident.znodes() > 1;
     }
 
     /** What {@code --deletion} names. */

@@ -52,6 +52,7 @@ final class Deletions implements AutoCloseable {
         boolean isQueue = true;
         boolean hasFailed;
         boolean removedTop;
+        boolean endedWithWrite;
 
         Open(Moment start, String description, String firstPath) {
             this.start = start;
@@ -83,6 +84,7 @@ final class Deletions implements AutoCloseable {
                     znodes,
                     shape,
                     removedTop,
+                    endedWithWrite,
                     writesBefore,
                     writesAtEnd);
         }
@@ -129,7 +131,9 @@ final class Deletions implements AutoCloseable {
     /** @param isPersistent false if the request has only created or changed ephemerals */
     void written(long session, boolean isPersistent) {
         writes++;
-        if (isPersistent) {
+        Open deletion = open.get(session);
+        if (isPersistent && deletion != null) {
+            deletion.endedWithWrite = true;
             end(session);
         }
     }
@@ -151,6 +155,7 @@ final class Deletions implements AutoCloseable {
                 znodes,
                 Shape.GAP,
                 withTop,
+                false,
                 writes,
                 writes));
     }

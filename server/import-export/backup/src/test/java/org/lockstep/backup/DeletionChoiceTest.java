@@ -73,6 +73,25 @@ class DeletionChoiceTest {
     }
 
     @Test
+    void aSessionThatStallsAfterOneSubtreeHasNotCleanedUp() {
+        delete(OPERATOR, "/app/a/b", "/app/a");
+        deletions.written(OTHER, true);
+        millis += Deletions.PAUSE_MILLIS + 1;
+        delete(OPERATOR, "/app/c", "/app");
+        assertAsks("--deletion 0x1..0x3");
+    }
+
+    @Test
+    void aSessionThatWentOnToWriteHadFinished() {
+        delete(OPERATOR, "/app/tmp/a", "/app/tmp");
+        deletions.written(OPERATOR, true);
+        delete(OPERATOR, ITEM + 1);
+        deletions.written(OPERATOR, true);
+        delete(OPERATOR, "/app/queue", "/app");
+        assertChooses(4);
+    }
+
+    @Test
     void aScriptThatDeletesChildByChildIsNoCleanup() {
         for (long session = 10; session < 12; session++) {
             delete(session, "/app/" + session);
