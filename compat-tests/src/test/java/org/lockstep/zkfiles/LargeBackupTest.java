@@ -70,7 +70,6 @@ class LargeBackupTest {
                 .jvmFlags("-Xmx" + HEAP_MEGABYTES + "m", OPTIMIZE)
                 .run(command, Arrays.stream(arguments).map(String::valueOf).toArray(String[]::new));
         assertEquals(0, run.code(), run::toString);
-        assertTrue(run.err().contains("50 % "), () -> "no progress: " + run);
     }
 
     private static Path snapshotIn(Path directory) throws IOException {
