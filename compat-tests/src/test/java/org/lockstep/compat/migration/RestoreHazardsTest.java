@@ -105,7 +105,10 @@ class RestoreHazardsTest {
             ensemble.write(1, "new");
             ensemble.write(1, "newer");
             ensemble.write(1, "newest");
-            Await.until("the backup goes on", () -> mentions(backups, "newest-9"));
+            Await.until("the backup goes on", () -> {
+                assertTrue(backup.process().isAlive(), backup::said);
+                return mentions(backups, "newest-9");
+            });
         }
         Run verified = lockstep.run("restore", "--verify", backups.toString());
         assertEquals(0, verified.code(), verified::toString);
