@@ -74,6 +74,11 @@ public record Release(String commit, Path home) {
         return all().get(5);
     }
 
+    /** The last release that lacks feature level 7. */
+    public static Release lastOfLevel6() throws IOException, InterruptedException {
+        return all().get(6);
+    }
+
     public static Release latest() throws IOException, InterruptedException {
         return build("../.ci/build-releases", "--last").get(0);
     }
@@ -117,7 +122,9 @@ public record Release(String commit, Path home) {
         install(options);
         server.launch();
         assertEquals(EXIT_DATA_DIRECTORY, server.awaitExit(ServerProcess.PATIENCE), server.logTail());
-        assertTrue(server.logTail().matches("(?s).*lockstep-[4-9] was written by another version.*"), server.logTail());
+        assertTrue(
+                server.logTail().matches("(?s).*lockstep-([4-9]|10) was written by another version.*"),
+                server.logTail());
         assertEquals(before, contents(server.dataDir()));
     }
 

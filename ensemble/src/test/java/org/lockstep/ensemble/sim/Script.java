@@ -8,6 +8,7 @@ import static org.lockstep.fsync.FsyncPolicy.WRITE_BARRIER;
 
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
@@ -35,6 +36,10 @@ enum Script implements Scenario {
     RESTORE_BESIDE_A_STANDBYS_PROMISE(3, DURABLE, RestoreScripts::besideAStandbysPromise),
     RESTORE_BEHIND_LATER_VIEW(3, DURABLE, RestoreScripts::behindLaterView),
     RESTORE_BEHIND_FOLLOWER(3, DURABLE, RestoreScripts::behindFollower),
+    RESTORE_WITH_HOLE(3, DURABLE, RestoreScripts::withHole),
+    RESTORE_WITH_HOLE_BEFORE_LATE_STANDBY(3, DURABLE, RestoreScripts::withHoleBeforeLateStandby),
+    RESTORE_DECIDED_BY_LATE_SERVER(3, DURABLE, RestoreScripts::decidedByLateServer),
+    RESTORE_BEFORE_LATE_PROMISE(3, DURABLE, RestoreScripts::beforeLatePromise),
     RESTORE_OF_DIFFERENT_AGES(3, DURABLE, RestoreScripts::ofDifferentAges);
 
     private final int voters;
@@ -45,6 +50,12 @@ enum Script implements Scenario {
         this.voters = voters;
         this.policy = policy;
         this.steps = steps;
+    }
+
+    static Script[] restores() {
+        return Stream.of(values())
+                .filter(script -> script.name().startsWith("RESTORE_"))
+                .toArray(Script[]::new);
     }
 
     @Override

@@ -23,6 +23,7 @@ final class Machine {
     private SimHost stopping;
     private boolean observer;
     private long incarnations;
+    private long boots;
     private SimProcess process;
     private Replica replica;
     private SimFrontend frontend;
@@ -117,6 +118,9 @@ final class Machine {
 
     /** How long the next checkpoint takes. */
     long checkpointNanos() {
+        if (overrides.checkpointNanos != 0) {
+            return overrides.checkpointNanos;
+        }
         boolean isSlow = config.hasBacklogs() && world.now() < config.calmNanos() && world.oneIn(4);
         return isSlow ? slowStateFor(world.random().nextLong(5 * World.SECOND)) : diskNanos();
     }
@@ -268,6 +272,10 @@ final class Machine {
         return process;
     }
 
+    long boots() {
+        return boots;
+    }
+
     long newIncarnation() {
         return ++incarnations;
     }
@@ -313,6 +321,7 @@ final class Machine {
             endProcess(!powerLoss);
         }
         if (powerLoss) {
+            boots++;
             disk().losePower(world.random());
         }
     }

@@ -1,6 +1,5 @@
 package org.lockstep.replica.sim;
 
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.lockstep.frontend.SimFrontends.Budgets;
 import org.lockstep.replica.apply.DeadlyRequests;
@@ -14,11 +13,15 @@ final class Overrides {
     Budgets budgets = Budgets.AMPLE;
     UnaryOperator<ReplicaOptions> options = UnaryOperator.identity();
     UnaryOperator<CheckpointStore> store = UnaryOperator.identity();
-    Supplier<DeadlyRequests> poisonRequests = DeadlyRequests::inMemory;
+    /** If set, it replaces those of the directory. */
+    DeadlyRequests poisonRequests;
 
     boolean logHasRoomForLargeWrites;
     /** How long a new process rehearses before it joins. */
     long warmUpNanos;
+
+    /** Unless 0, how long a checkpoint takes, whatever the log's fsyncs do. */
+    long checkpointNanos;
 
     Runnable beforeClosingMark = () -> {};
     /** If set, it receives fatal errors and the process lives on, like an embedded server. */
