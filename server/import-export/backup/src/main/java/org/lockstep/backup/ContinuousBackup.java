@@ -1,6 +1,7 @@
 package org.lockstep.backup;
 
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,6 +72,8 @@ public final class ContinuousBackup {
         try {
             saveState();
             return true;
+        } catch (FileAlreadyExistsException e) { // restored disks can offer a zxid for the second time
+            log.accept("Another backup in " + directory + " starts at the servers' zxid, so the new one starts after the next write");
         } catch (TargetException | FileSystemException e) {
             throw e;
         } catch (IOException e) {
@@ -78,11 +81,11 @@ public final class ContinuousBackup {
                 throw e;
             }
             log.accept("Cannot fetch a new state (" + IoErrors.reason(e) + "); retrying");
-            for (int i = 0; i < PAUSES_AFTER_STATE && !over.getAsBoolean(); i++) {
-                Thread.sleep(PAUSE_MILLIS); // a state is much to ask for
-            }
-            return false;
         }
+        for (int i = 0; i < PAUSES_AFTER_STATE && !over.getAsBoolean(); i++) {
+            Thread.sleep(PAUSE_MILLIS); // a state is much to ask for
+        }
+        return false;
     }
 
     private void saveState() throws IOException, InterruptedException {

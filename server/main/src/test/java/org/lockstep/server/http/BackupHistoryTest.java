@@ -73,6 +73,25 @@ class BackupHistoryTest implements Facts {
     }
 
     @Test
+    void aBackupOutlastsAStateWhoseNameIsTaken() throws Exception {
+        startWithCopy(5);
+        Path backups = directory.resolve("backups");
+        Executable restore = () -> {
+            restoreCopy();
+            long zxid = saveSnapshot().zxid();
+            for (int i = 0; i < 100; i++) { // each session that ends takes a zxid
+                Files.createFile(backups.resolve("order." + Long.toHexString(zxid + i)));
+            }
+        };
+        new ContinuousBackup(List.of(source), backups, Long.MAX_VALUE, messages::add).run(() -> {
+            if (rounds++ == 0) {
+                assertDoesNotThrow(restore);
+            }
+            return logged("after the next write");
+        });
+    }
+
+    @Test
     void aViewThatBeginsAfterTheCheckIsNotRead() throws Exception {
         startWithCopy(5);
         fetchOnceAfter(() -> {
