@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -34,6 +35,7 @@ final class RandomAccident {
     private final ZooKeeper consumer;
     private final ZooKeeper cleaner;
     private final List<ZooKeeper> operators;
+    private final Callable<ZooKeeper> newSession;
 
     private final TreeMap<String, Value> live = new TreeMap<>();
     /** What the accident has deleted, as it was then. */
@@ -50,7 +52,8 @@ final class RandomAccident {
     private record Value(String data, List<ACL> acl) {}
 
     /** @param sessions six: an application, a consumer, somebody who cleans up, and three attempts at the accident */
-    RandomAccident(long seed, List<ZooKeeper> sessions) {
+    RandomAccident(long seed, List<ZooKeeper> sessions, Callable<ZooKeeper> newSession) {
+        this.newSession = newSession;
         top = "/seed" + seed;
         random = new Random(seed * 0x9e3779b97f4a7c15L);
         app = sessions.get(0);
@@ -69,6 +72,9 @@ final class RandomAccident {
             work(25, true);
         }
         int attempts = random.nextInt(3) == 0 ? 1 + random.nextInt(operators.size()) : 1;
+        if (random.nextInt(5) == 0) {
+            endSessionWithinQueue();
+        }
         for (int i = 0; i < attempts; i++) {
             deleteByAccident(operators.get(i), i == attempts - 1 && random.nextInt(5) > 0);
         }
@@ -145,12 +151,7 @@ final class RandomAccident {
         create(top + "/n" + uniqueNumber++, CreateMode.PERSISTENT);
         for (boolean isFirst = true; live.size() > survivors; isFirst = false) {
             List<String> batch = leavesFirst(top).subList(0, Math.min(batchSize, live.size() - survivors));
-            operator.multi(batch.stream().map(path -> Op.delete(path, -1)).toList());
-            batch.forEach(path -> lost.putIfAbsent(path, live.get(path)));
-            batch.forEach(live::remove);
-            long zxid = app.exists(Paths.parentOf(batch.get(batch.size() - 1)), false)
-                    .getPzxid();
-            accidentZxids.add(zxid);
+            long zxid = lose(operator, batch);
             lastAttemptZxid = isFirst ? zxid : lastAttemptZxid;
             if (live.size() > survivors) {
                 work(random.nextInt(3), false);
@@ -159,6 +160,26 @@ final class RandomAccident {
         if (!finishes) {
             assertThrows(KeeperException.BadVersionException.class, () -> operator.delete(top, -2));
         }
+    }
+
+    /** No delete of this attempt fails, so only the end of its session tells it from a consumer. */
+    private void endSessionWithinQueue() throws Exception {
+        String item = create(top + "/queue/item-", CreateMode.PERSISTENT_SEQUENTIAL);
+        create(top + "/queue/item-", CreateMode.PERSISTENT_SEQUENTIAL);
+        ZooKeeper operator = newSession.call();
+        lose(operator, List.of(item));
+        operator.close();
+    }
+
+    /** Returns the zxid. */
+    private long lose(ZooKeeper operator, List<String> batch) throws Exception {
+        operator.multi(batch.stream().map(path -> Op.delete(path, -1)).toList());
+        batch.forEach(path -> lost.putIfAbsent(path, live.get(path)));
+        batch.forEach(live::remove);
+        String parent = Paths.parentOf(batch.get(batch.size() - 1));
+        long zxid = app.exists(parent, false).getPzxid();
+        accidentZxids.add(zxid);
+        return zxid;
     }
 
     private List<String> leavesFirst(String root) {

@@ -38,7 +38,7 @@ class UndeletePropertyTest {
             }
             List<RandomAccident> accidents = new ArrayList<>();
             for (int i = 0; i < SEEDS; i++) {
-                accidents.add(new RandomAccident(FIRST_SEED + i, sessions));
+                accidents.add(new RandomAccident(FIRST_SEED + i, sessions, site::connect));
                 accidents.get(i).run();
             }
             site.awaitBackedUp();

@@ -140,6 +140,26 @@ class UndeleteTest {
     }
 
     @Test
+    void aBackupThatHasJustStoppedDoesNotChooseAnOldDeletion(@TempDir Path directory) throws Exception {
+        try (BackedUpServer stopped = new BackedUpServer(directory)) {
+            stopped.startBackup("24h", 7);
+            ZooKeeper client = stopped.connect();
+            createTree(client, "/app", 1, 0);
+            ZKUtil.deleteRecursive(client, "/app", 1000);
+            createTree(client, "/app", 2, 0);
+            stopped.awaitBackedUp();
+            stopped.killBackup();
+            ZKUtil.deleteRecursive(client, "/app", 1000);
+
+            String[] command = {"--undelete", "/app", "--server", stopped.server.connectString()};
+            assertContains(stopped.restore(1, command), "the backups end at");
+            createTree(client, "/app", 0, 0);
+            assertContains(stopped.restore(1, command), "the backups end at");
+            assertEquals(0, client.getAllChildrenNumber("/app"));
+        }
+    }
+
+    @Test
     void anIntendedDeleteBeforeTheAccidentCostsNeitherValuesNorSequenceNumbers() throws Exception {
         createTree(app, "/busy", 2, 5);
         ZKUtil.deleteRecursive(site.connect(), "/busy/d0", 1000);

@@ -112,7 +112,7 @@ final class ClientZnodes implements Rehearsal.Server {
                 Stat stat = new Stat();
                 byte[] data = client.getData(path, false, stat);
                 return new Found(data, stat.getVersion(), stat.getCversion(), stat.getAversion(), stat.getEphemeralOwner() != 0,
-                        stat.getNumChildren());
+                        stat.getNumChildren(), stat.getCzxid());
             } catch (KeeperException.NoNodeException e) {
                 return null;
             }

@@ -13,6 +13,7 @@ import org.lockstep.wire.MalformedRecordException;
  * @param description who deleted what
  * @param removedTop whether the top of the subtree is among its znodes
  * @param endedWithWrite whether its session went on to write to the subtree, so that it had not merely stalled
+ * @param emptiedParent whether its last znode was the only child left
  * @param writesBefore how many requests had written to the subtree when it began
  * @param writesAtEnd the same at its last delete
  */
@@ -28,6 +29,7 @@ record Deletion(
         Shape shape,
         boolean removedTop,
         boolean endedWithWrite,
+        boolean emptiedParent,
         long writesBefore,
         long writesAtEnd) {
 
@@ -47,6 +49,7 @@ record Deletion(
         JuteWriter out = new JuteWriter().writeLong(number).writeLong(zxid).writeLong(session);
         out.writeString(description).writeLong(startMillis).writeLong(endMillis).writeLong(znodes);
         out.writeInt(shape.ordinal()).writeBoolean(removedTop).writeBoolean(endedWithWrite);
+        out.writeBoolean(emptiedParent);
         return out.writeLong(writesBefore).writeLong(writesAtEnd).toByteArray();
     }
 
@@ -62,6 +65,7 @@ record Deletion(
                     in.readLong(),
                     in.readLong(),
                     Shape.values()[in.readInt()],
+                    in.readBoolean(),
                     in.readBoolean(),
                     in.readBoolean(),
                     in.readLong(),

@@ -16,7 +16,7 @@ import org.lockstep.zkfiles.ZooKeeperDataException;
  * The log does not say which deletes were a mistake, so the operator chooses wherever there is doubt.
  */
 @NullMarked
-record DeletionChoice(Deletion first, Deletion last) implements Predicate<Deletion> {
+record DeletionChoice(Deletions all, Deletion first, Deletion last) implements Predicate<Deletion> {
     /** How long before a deletion an earlier attempt at it may have ended. */
     static final long RELATED_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
@@ -36,7 +36,7 @@ record DeletionChoice(Deletion first, Deletion last) implements Predicate<Deleti
                     + ", add --deletion " + hex(deletion.zxid()));
         }
         requireAlone(all, deletion);
-        return new DeletionChoice(deletion, deletion);
+        return new DeletionChoice(all, deletion, deletion);
     }
 
     private static Deletion onlyDeletion(Deletions all, String top) {
@@ -54,7 +54,7 @@ record DeletionChoice(Deletion first, Deletion last) implements Predicate<Deleti
     private static void requireAlone(Deletions all, Deletion deletion) {
         Predicate<Deletion> isRelated = other -> other.number() != deletion.number()
                 && other.endMillis() >= deletion.startMillis() - RELATED_MILLIS
-                && !isQueueWork(other, deletion);
+                && !isQueueWork(all, other, deletion);
         List<Deletion> related = all.stream().filter(isRelated).limit(2).toList();
         if (related.isEmpty() || related.size() == 1 && isFinishedCleanup(related.get(0), deletion)) {
             return;
@@ -66,8 +66,11 @@ record DeletionChoice(Deletion first, Deletion last) implements Predicate<Deleti
                 + ", or these too with --deletion " + hex(first.zxid()) + ".." + hex(last.zxid()));
     }
 
-    private static boolean isQueueWork(Deletion other, Deletion accident) {
-        return other.shape() == Shape.QUEUE_ITEMS && !mayHaveStalled(other, accident);
+    /** A recursive delete that is cut off within a queue looks like a consumer, except that its session ends there. */
+    private static boolean isQueueWork(Deletions all, Deletion other, Deletion accident) {
+        return other.shape() == Shape.QUEUE_ITEMS
+                && other.session() != accident.session()
+                && (other.emptiedParent() || !all.hasEnded(other.session(), accident.startMillis()));
     }
 
     private static boolean mayHaveStalled(Deletion other, Deletion accident) {
@@ -84,7 +87,7 @@ record DeletionChoice(Deletion first, Deletion last) implements Predicate<Deleti
 
     /** What {@code --deletion} names. */
     static DeletionChoice of(Deletions all, Undelete.Zxids zxids) {
-        DeletionChoice choice = new DeletionChoice(find(all, zxids.first()), find(all, zxids.last()));
+        DeletionChoice choice = new DeletionChoice(all, find(all, zxids.first()), find(all, zxids.last()));
         if (choice.first.number() > choice.last.number()) {
             throw new ZooKeeperDataException("deletion " + hex(zxids.first()) + " began after " + hex(zxids.last())
                     + "; give --deletion the earlier one first");
@@ -115,6 +118,6 @@ record DeletionChoice(Deletion first, Deletion last) implements Predicate<Deleti
                 || deletion.equals(last)
                 || deletion.number() > first.number()
                         && deletion.number() < last.number()
-                        && !isQueueWork(deletion, last);
+                        && (deletion.session() == first.session() || !isQueueWork(all, deletion, last));
     }
 }

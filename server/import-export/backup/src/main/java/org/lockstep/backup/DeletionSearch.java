@@ -42,7 +42,7 @@ final class DeletionSearch implements AutoCloseable {
      *
      * @param znodes those that existed then; listed only if a gap may follow
      */
-    private record End(int backup, Moment moment, PathList znodes) {}
+    private record End(int backup, Moment moment, SteppedReplay.@Nullable Stat top, PathList znodes) {}
 
     /** @param states oldest first */
     DeletionSearch(String top, List<Path> states, Progress progress, Consumer<String> remarks) {
@@ -72,6 +72,11 @@ final class DeletionSearch implements AutoCloseable {
     /** What was searched; null if no backup is usable. */
     BackupReport.@Nullable Range range() {
         return first == null || end == null ? null : new BackupReport.Range(first, end.moment());
+    }
+
+    /** The top of the subtree when the backups ended; null if it did not exist then. */
+    SteppedReplay.@Nullable Stat lastTop() {
+        return end == null ? null : end.top();
     }
 
     /** Whether the backups of another history than the newest reach as far as this time. */
@@ -152,6 +157,11 @@ final class DeletionSearch implements AutoCloseable {
         }
 
         @Override
+        public void sessionEnded(long session, long leftMillis) {
+            deletions.sessionEnded(session, leftMillis);
+        }
+
+        @Override
         public void finished(SteppedReplay replay, BackupReport report) {
             Moment last = Objects.requireNonNull(report.range()).last();
             if (end == null || last.zxid() >= end.moment().zxid()) {
@@ -159,7 +169,7 @@ final class DeletionSearch implements AutoCloseable {
                 if (backup + 1 < states.size() && BackupFiles.zxidOf(states.get(backup + 1)) > last.zxid()) {
                     forEachZnode(replay, (path, node) -> znodes.add(path));
                 }
-                end = new End(backup, last, znodes);
+                end = new End(backup, last, replay.stat(top), znodes);
             }
             if (report.problem() != null) {
                 addProblem(report.file(), report.problem());

@@ -28,6 +28,7 @@ final class Deletions implements AutoCloseable {
 
     private final String top;
     private final ScratchMap ended = new ScratchMap(ScratchFile.defaultDirectory(), bytes -> {});
+    private final ScratchMap sessionEnds = new ScratchMap(ScratchFile.defaultDirectory(), bytes -> {});
     /** The number of the last deletion of each path. */
     private final PathTable deletedBy = new PathTable();
     /** By session, the least recently extended first. */
@@ -53,6 +54,7 @@ final class Deletions implements AutoCloseable {
         boolean hasFailed;
         boolean removedTop;
         boolean endedWithWrite;
+        boolean emptiedParent;
 
         Open(Moment start, String description, String firstPath) {
             this.start = start;
@@ -67,6 +69,7 @@ final class Deletions implements AutoCloseable {
             }
             isSubtree = path.equals(common);
             isQueue &= SubtreeRestore.isSequential(path);
+            emptiedParent = false;
             removedTop |= path.equals(top);
             deletedBy.put(path, number);
         }
@@ -85,6 +88,7 @@ final class Deletions implements AutoCloseable {
                     shape,
                     removedTop,
                     endedWithWrite,
+                    emptiedParent,
                     writesBefore,
                     writesAtEnd);
         }
@@ -117,6 +121,24 @@ final class Deletions implements AutoCloseable {
             end(session);
         }
         return deletion.number;
+    }
+
+    /** The last delete of this session has left its parent without children. */
+    void emptiedParent(long session) {
+        Open deletion = open.get(session);
+        if (deletion != null) {
+            deletion.emptiedParent = true;
+        }
+    }
+
+    /** @param timeMillis when its client left */
+    void sessionEnded(long session, long timeMillis) {
+        sessionEnds.put(bytesOf(session), bytesOf(timeMillis));
+    }
+
+    boolean hasEnded(long session, long byMillis) {
+        byte[] end = sessionEnds.get(bytesOf(session));
+        return end != null && ByteBuffer.wrap(end).getLong() <= byMillis;
     }
 
     /** A request of this session did not delete an existing znode that it named. */
@@ -156,6 +178,7 @@ final class Deletions implements AutoCloseable {
                 Shape.GAP,
                 withTop,
                 false,
+                false,
                 writes,
                 writes));
     }
@@ -183,12 +206,12 @@ final class Deletions implements AutoCloseable {
     }
 
     private void store(Deletion deletion) {
-        ended.put(keyOf(deletion.number()), deletion.encode());
+        ended.put(bytesOf(deletion.number()), deletion.encode());
     }
 
     /** Needs {@link #endAll} first. */
     Deletion get(long number) {
-        return Deletion.decode(Objects.requireNonNull(ended.get(keyOf(number))));
+        return Deletion.decode(Objects.requireNonNull(ended.get(bytesOf(number))));
     }
 
     /** In the order in which they began. Needs {@link #endAll} first. */
@@ -196,13 +219,14 @@ final class Deletions implements AutoCloseable {
         return LongStream.range(0, count).mapToObj(this::get);
     }
 
-    private static byte[] keyOf(long number) {
+    private static byte[] bytesOf(long number) {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
     @Override
     public void close() {
-        try (ended) {
+        try (ended;
+                sessionEnds) {
             deletedBy.close();
         }
     }

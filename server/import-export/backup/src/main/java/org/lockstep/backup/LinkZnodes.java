@@ -86,15 +86,16 @@ final class LinkZnodes implements Znodes {
         out.reset().writeString(path).writeBoolean(false);
         return ask(OpCode.GET_DATA, path, in -> {
             byte[] data = in.readBuffer();
-            for (int i = 0; i < 4; i++) {
-                in.readLong(); // who made and changed it, and when
+            long czxid = in.readLong();
+            for (int i = 0; i < 3; i++) {
+                in.readLong(); // mzxid, ctime, mtime
             }
             int version = in.readInt();
             int cversion = in.readInt();
             int aversion = in.readInt();
             boolean isEphemeral = in.readLong() != 0;
             in.readInt(); // the length of the data
-            return new Found(data, version, cversion, aversion, isEphemeral, in.readInt());
+            return new Found(data, version, cversion, aversion, isEphemeral, in.readInt(), czxid);
         });
     }
 

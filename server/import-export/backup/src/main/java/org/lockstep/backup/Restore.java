@@ -120,7 +120,7 @@ public final class Restore {
             try {
                 restore.run(() -> new ClientZnodes(server));
             } catch (Znodes.FailedException e) {
-                throw failure(server, restore, e);
+                throw failure(server, restore.mayHaveWritten(), e);
             }
         } finally {
             if (work != null) {
@@ -129,9 +129,9 @@ public final class Restore {
         }
     }
 
-    static ZooKeeperDataException failure(Target server, SubtreeRestore restore, Znodes.FailedException e) {
-        String outcome = restore.mayHaveWritten() ? "; the restore is incomplete" : "; nothing was written";
-        String retry = restore.mayHaveWritten() ? "; run the same command again to resume" : "; try again";
+    static ZooKeeperDataException failure(Target server, boolean mayHaveWritten, Znodes.FailedException e) {
+        String outcome = mayHaveWritten ? "; the restore is incomplete" : "; nothing was written";
+        String retry = mayHaveWritten ? "; run the same command again to resume" : "; try again";
         return new ZooKeeperDataException(
                 "a request to " + server + " failed: " + e.getMessage() + outcome + (e.isTransient() ? retry : ""), e);
     }

@@ -98,6 +98,10 @@ final class SubtreeWatcher {
                     deleted,
                     () -> "by " + senderOf(request) + ", starting with " + ClientText.shown(deleted.get(0)));
             deleted.forEach(path -> search.log.add(new DeleteLog.Entry(backup, number, deletion, path)));
+            String last = deleted.get(deleted.size() - 1);
+            if (SubtreeRestore.isSequential(last) && replay.isChildless(Paths.parentOf(last))) {
+                search.deletions.emptiedParent(request.sessionId);
+            }
         }
         otherwiseGone.forEach(path -> search.log.add(new DeleteLog.Entry(backup, number, DeleteLog.NO_DELETION, path)));
         if (hasWritten) {

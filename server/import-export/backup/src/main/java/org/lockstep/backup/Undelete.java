@@ -65,7 +65,7 @@ public final class Undelete {
             search.problems.forEach(remarks);
             DeletionChoice choice;
             try {
-                choice = choose(search, chosen, startMillis);
+                choice = choose(server, search, chosen, startMillis);
             } catch (IOException | ZooKeeperDataException question) {
                 list("Found, largest first:", search.deletions.stream());
                 throw question;
@@ -78,7 +78,8 @@ public final class Undelete {
         }
     }
 
-    private DeletionChoice choose(DeletionSearch search, @Nullable Zxids chosen, long nowMillis) throws IOException {
+    private DeletionChoice choose(Restore.Target server, DeletionSearch search, @Nullable Zxids chosen, long nowMillis)
+            throws IOException {
         BackupReport.Range range = search.range();
         boolean foundNone = search.deletions.nextNumber() == 0;
         if (range == null || chosen == null && !search.problems.isEmpty()) {
@@ -89,8 +90,11 @@ public final class Undelete {
             throw new ZooKeeperDataException("found no deletion at or below " + path + " " + range
                     + "; check the path and that the backup covers the deletion, or use --subtree with --to-time");
         }
-        if (chosen == null) {
-            requireCurrent(range.last(), nowMillis);
+        if (chosen == null && (isOld(range.last(), nowMillis) || wasRemovedSince(server, search.lastTop()))) {
+            throw new ZooKeeperDataException(
+                    "the backups end at " + Moment.format(range.last().timeMillis())
+                            + " and lack any later deletion, so nothing was written; choose a listed one with --deletion ZXID,"
+                            + " or restore their last moment with --subtree in place of --undelete");
         }
         DeletionChoice choice = chosen == null
                 ? DeletionChoice.byDefault(search.deletions, path)
@@ -129,11 +133,20 @@ public final class Undelete {
                 Files.isDirectory(backups) ? BackupFiles.list(backups) : List.of(BackupFiles.startOf(backups)));
     }
 
-    private void requireCurrent(Moment last, long nowMillis) {
-        if (Files.isDirectory(backups) && nowMillis - last.timeMillis() > STALE_MILLIS) {
-            throw new ZooKeeperDataException("the backups end at " + Moment.format(last.timeMillis())
-                    + " and lack any later deletion, so nothing was written; choose a listed one with --deletion ZXID,"
-                    + " or restore their last moment with --subtree in place of --undelete");
+    private boolean isOld(Moment last, long nowMillis) {
+        return Files.isDirectory(backups) && nowMillis - last.timeMillis() > STALE_MILLIS;
+    }
+
+    /** Whether the servers no longer have the znode that was at the path when the backups ended. */
+    private boolean wasRemovedSince(Restore.Target server, SteppedReplay.@Nullable Stat last) throws IOException {
+        if (last == null) {
+            return false;
+        }
+        try (Znodes znodes = new ClientZnodes(server)) {
+            Znodes.Found now = znodes.find(path);
+            return now == null || now.czxid() != last.czxid();
+        } catch (Znodes.FailedException e) {
+            throw Restore.failure(server, false, e);
         }
     }
 
@@ -196,7 +209,7 @@ public final class Undelete {
                             + " (~); to put the old values back instead, add --overwrite");
                 }
             } catch (Znodes.FailedException e) {
-                throw Restore.failure(server, subtree, e);
+                throw Restore.failure(server, subtree.mayHaveWritten(), e);
             }
         }
     }

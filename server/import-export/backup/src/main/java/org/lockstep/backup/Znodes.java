@@ -14,7 +14,7 @@ interface Znodes extends AutoCloseable {
      * @param version that the next {@link Change#set} must name
      * @param aversion the same for {@link #setAcl}
      */
-    record Found(byte[] data, int version, int cversion, int aversion, boolean isEphemeral, int childCount) {
+    record Found(byte[] data, int version, int cversion, int aversion, boolean isEphemeral, int childCount, long czxid) {
         /** The number of the next sequential child. The cversion that clients see counts deletions too. */
         int sequenceCounter() {
             return cversion + childCount >>> 1;

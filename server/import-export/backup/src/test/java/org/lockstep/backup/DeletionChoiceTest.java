@@ -85,10 +85,48 @@ class DeletionChoiceTest {
     void aSessionThatWentOnToWriteHadFinished() {
         delete(OPERATOR, "/app/tmp/a", "/app/tmp");
         deletions.written(OPERATOR, true);
-        delete(OPERATOR, ITEM + 1);
-        deletions.written(OPERATOR, true);
         delete(OPERATOR, "/app/queue", "/app");
-        assertChooses(4);
+        assertChooses(3);
+    }
+
+    @Test
+    void aSessionThatEndedWithinAQueueIsNoConsumer() {
+        delete(OTHER, ITEM + 1, ITEM + 2);
+        deletions.sessionEnded(OTHER, millis);
+        delete(OPERATOR, ITEM + 3, "/app/queue", "/app");
+        assertAsks("--deletion 0x1..0x3");
+    }
+
+    @Test
+    void aConsumerMayEndOnceItsQueueIsEmptyOrTheAccidentHasBegun() {
+        delete(OTHER, ITEM + 1);
+        deletions.emptiedParent(OTHER);
+        deletions.sessionEnded(OTHER, millis);
+        delete(3, ITEM + 2);
+        delete(OPERATOR, ITEM + 3, "/app/queue", "/app");
+        deletions.sessionEnded(3, millis + 1);
+        assertChooses(3);
+    }
+
+    @Test
+    void aSessionWhoseOtherThreadWritesIsNoConsumer() {
+        for (int item : List.of(5, 6, 3)) {
+            delete(OPERATOR, ITEM + item);
+            deletions.written(OPERATOR, true);
+        }
+        delete(OPERATOR, "/app/queue", "/app");
+        assertAsks("--deletion 0x1..0x4");
+        assertEquals(List.of(1L, 2L, 3L, 4L), zxidsOf(DeletionChoice.of(deletions, new Undelete.Zxids(1, 4))));
+    }
+
+    @Test
+    void aRangeHasTheQueueItemsOfItsFirstSession() {
+        delete(OTHER, "/app/a", ITEM + 1);
+        millis += Deletions.PAUSE_MILLIS + 1;
+        delete(OTHER, ITEM + 2);
+        delete(OPERATOR, "/app/queue", "/app");
+        assertAsks("--deletion 0x1..0x4");
+        assertEquals(List.of(1L, 3L, 4L), zxidsOf(DeletionChoice.of(deletions, new Undelete.Zxids(1, 4))));
     }
 
     @Test
