@@ -40,12 +40,16 @@ record DeletionChoice(Deletions all, Deletion first, Deletion last) implements P
     }
 
     private static Deletion onlyDeletion(Deletions all, String top) {
-        Deletion largest =
-                all.stream().max(Comparator.comparingLong(Deletion::znodes)).orElseThrow();
+        Comparator<Deletion> queuesLowest = Comparator.comparing(each -> each.shape() != Shape.QUEUE_ITEMS);
+        Deletion largest = all.stream()
+                .max(queuesLowest.thenComparingLong(Deletion::znodes))
+                .orElseThrow();
         if (all.nextNumber() > 1 || largest.shape() == Shape.QUEUE_ITEMS) {
-            throw new ZooKeeperDataException("no deletion removed " + top + " itself, so nothing was written;"
-                    + " choose one, such as the largest with --deletion " + hex(largest.zxid())
-                    + ", or several with --deletion FIRST..LAST");
+            String which = largest.shape() == Shape.QUEUE_ITEMS
+                    ? "and all removed queue items, so nothing was written; choose one, such as the largest"
+                    : "so nothing was written; choose one, such as the largest other than queue items,";
+            throw new ZooKeeperDataException("no deletion removed " + top + " itself, " + which + " with --deletion "
+                    + hex(largest.zxid()) + ", or several with --deletion FIRST..LAST");
         }
         return largest;
     }

@@ -173,10 +173,10 @@ class DeletionChoiceTest {
     }
 
     @Test
-    void ifThePathSurvivesItSuggestsTheLargest() {
+    void ifThePathSurvivesItSuggestsTheLargestThatIsNoConsumers() {
         delete(OPERATOR, "/app/a", "/app/b");
-        delete(OTHER, ITEM + 1);
-        assertAsks("the largest with --deletion 0x1,");
+        delete(OTHER, ITEM + 1, ITEM + 2, ITEM + 3);
+        assertAsks("with --deletion 0x1,");
     }
 
     @Test
