@@ -143,6 +143,14 @@ class BackupChoiceTest {
         assertAsks("may be of different ensembles");
     }
 
+    /** The restore then fails, and names that backup's end as the moment to ask for. */
+    @Test
+    void aTimeAfterAllBackupsLeadsToTheOneThatEndedLast() throws Exception {
+        gather(followed, rebuiltFollowed);
+        long endMillis = BackupExtent.read(rebuiltFollowed).last().timeMillis();
+        assertEquals(rebuiltFollowed.getFileName(), choose(new Restore.Point(Long.MAX_VALUE, endMillis + 1)));
+    }
+
     @Test
     void anotherEnsembleHasOnlyHigherZxids() throws Exception {
         gather(rebuiltFollowed, ofRestoredFirst);

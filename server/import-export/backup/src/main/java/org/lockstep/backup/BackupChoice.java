@@ -40,7 +40,7 @@ final class BackupChoice {
             return highest;
         }
         Path best = states.get(0);
-        long bestZxid = -1;
+        long bestReach = -1;
         for (int i = states.size() - 1; i >= 0; i--) {
             Path state = states.get(i);
             if (BackupFiles.zxidOf(state) > point.zxid() || startMillis(state).orElse(0) > point.timeMillis()) {
@@ -51,24 +51,25 @@ final class BackupChoice {
                 if (last.zxid() >= point.zxid() || last.timeMillis() >= point.timeMillis()) {
                     return state;
                 }
-                if (last.zxid() > bestZxid) {
+                long reach = isByTime(point) ? last.timeMillis() : last.zxid();
+                if (reach > bestReach) {
                     best = state;
-                    bestZxid = last.zxid();
+                    bestReach = reach;
                 }
             } catch (IOException e) {
-                if (bestZxid < 0) {
+                if (bestReach < 0) {
                     return state; // an older backup would silently lose writes
                 }
                 remarks.accept("ignored an older backup: " + Verification.unreadable(state, e));
             }
         }
-        return point.equals(Restore.Point.LATEST) && BackupFiles.zxidOf(highest) > bestZxid ? highest : best;
+        return point.equals(Restore.Point.LATEST) && BackupFiles.zxidOf(highest) > bestReach ? highest : best;
     }
 
     /** A time means the same in every history, so for a time only the backups that cover it have to agree. */
     private static void requireOneHistory(
             List<Path> files, Restore.Point point, Progress progress, Consumer<String> remarks) {
-        boolean isByTime = point.timeMillis() != Long.MAX_VALUE;
+        boolean isByTime = isByTime(point);
         List<Path> candidates = files.stream()
                 .filter(file -> !isByTime || covers(file, point.timeMillis()))
                 .toList();
@@ -82,6 +83,10 @@ final class BackupChoice {
             throw new ZooKeeperDataException(conflict + ". Nothing was written; give one of the files above in place of"
                     + " the directory" + (timeCanHelp ? ", or use --to-time" : ""));
         }
+    }
+
+    private static boolean isByTime(Restore.Point point) {
+        return point.timeMillis() != Long.MAX_VALUE;
     }
 
     private static boolean covers(Path file, long timeMillis) {
