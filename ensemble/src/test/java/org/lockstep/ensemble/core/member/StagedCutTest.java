@@ -1,11 +1,12 @@
 package org.lockstep.ensemble.core.member;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Ballot;
 import org.lockstep.ensemble.core.Effect;
@@ -21,7 +22,7 @@ import org.lockstep.ensemble.core.ViewRecord.Origin;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.fsync.FsyncPolicy;
 
-/** A frozen member returns while the other servers are deciding a view that cuts its log. */
+/** A frozen member returns while the other servers are deciding a view that ends its log. */
 class StagedCutTest {
     private static final UUID ENSEMBLE = new UUID(9, 9);
     private static final MemberId JOINER = server(1);
@@ -33,8 +34,8 @@ class StagedCutTest {
 
     /** It still asks to join, because the member that returns may decide another view and need it. */
     @ParameterizedTest
-    @CsvSource({"RESTART_CUT, false, true", "RESTART, true, false"})
-    void aJoinerAppliesNothingBeyondTheCut(Origin origin, boolean follows, boolean asksToJoin) {
+    @EnumSource(names = {"RESTART_CUT", "RESTART"})
+    void aJoinerAppliesNothingBeyondTheCut(Origin origin) {
         Recovered found =
                 new Recovered(null, null, null, Kept.ALL, false, Order.NONE, AcceptorRecord.after(LAST), List.of());
         EnsembleOptions options = EnsembleOptions.of(Bench.ids(3), FsyncPolicy.NO_SYNC, ENSEMBLE);
@@ -50,8 +51,8 @@ class StagedCutTest {
             joiner.logDone(new Effect.FlushAll(joiner.effects().flushToken(), false));
         }
 
-        assertEquals(follows, hasSent(joiner, Message.Follow.class));
-        assertEquals(asksToJoin, hasSent(joiner, Message.JoinRequest.class));
+        assertFalse(hasSent(joiner, Message.Follow.class));
+        assertTrue(hasSent(joiner, Message.JoinRequest.class));
     }
 
     private static boolean hasSent(EnsembleMember member, Class<? extends Message> type) {

@@ -72,6 +72,7 @@ class HistorySearchTest {
 
         assertEquals(RECORDS, history.changes().size());
         assertFalse(history.truncated());
-        assertTrue(mostReadsInOneTask <= 2 * DEPTH, mostReadsInOneTask + " reads in one task");
+        // The last task also checks the root, to tell whether the caller may know of hidden changes.
+        assertTrue(mostReadsInOneTask <= 2 * DEPTH + 1, mostReadsInOneTask + " reads in one task");
     }
 }
