@@ -175,9 +175,7 @@ public final class HealthMonitor {
         for (int rank = 0; rank < members.length; rank++) {
             context.lagMeter.observe(view.serverId(rank), view.record(), member(rank));
             nextSlot.observeLag(rank, member(rank));
-            if (rank != view.me() && context.diskPace.isViewChangeTooCostly()) {
-                member(rank).baseline = null;
-            }
+            member(rank).isViewChangeTooCostly = context.diskPace.isViewChangeTooCostly();
         }
         for (int serverId : context.electorate.voterIds()) {
             if (view.record().memberOn(serverId) == null && context.peers.hears(serverId)) {

@@ -37,7 +37,7 @@ public final class HealthRules {
         if (others == null) {
             return Verdict.HEALTHY;
         }
-        if (voter.isMember && stallsWrites(voter, others)) {
+        if (voter.isMember && !voter.isViewChangeTooCostly && stallsWrites(voter, others)) {
             return Verdict.STALLED; // rule H7
         }
         if (voter.roundTripNanos > others.roundTripLimitNanos()) {

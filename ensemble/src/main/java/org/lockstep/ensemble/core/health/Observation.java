@@ -23,7 +23,7 @@ public final class Observation {
     /** For how long the next slot has waited, if it is one of those that hold it up and the observer is not. */
     public long holdsSlotNanos;
 
-    /** For how long it has completed no fsync that is due, unless the observer's own disk is stuck too. */
+    /** For how long it has completed no fsync that is due. */
     public long fsyncStallNanos;
 
     /** For how long it has not applied a slot that the observer has delivered. */
@@ -31,6 +31,9 @@ public final class Observation {
 
     /** How the other members behave. Null while nobody is moved to standby, and the fields below are then unused. */
     public @Nullable Baseline baseline;
+
+    /** Whether the observer's disk is so slow that a view change would take longer than the voter can be silent. */
+    public boolean isViewChangeTooCostly;
 
     /** For how long the next slot has not become stable, whoever is at fault. */
     public long slotWaitNanos;
