@@ -66,6 +66,8 @@ class Level8FormatsTest {
     @Test
     void aMarkListsTheSendersOnlyIfThereAreSeveral() {
         assertEquals(SLOTS, Positions.slotsOf(Positions.toMark(SLOTS)));
+        AppliedSlots late = SLOTS.withMayHaveSkipped(true);
+        assertEquals(late, Positions.slotsOf(Positions.toMark(late)));
         assertEquals(SLOTS.position(), Positions.ofMark(Positions.toMark(SLOTS)));
         assertArrayEquals(Positions.toMark(SLOTS.position()), Positions.toMark(SLOTS.lastSlotOnly()));
         assertEquals(SLOTS.lastSlotOnly(), Positions.slotsOf(Positions.toMark(SLOTS.position())));

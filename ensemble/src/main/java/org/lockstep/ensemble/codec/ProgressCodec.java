@@ -10,6 +10,9 @@ import org.lockstep.ensemble.core.Trim;
 /** Encodes the {@link Progress} at the end of a promise. */
 @NullMarked
 final class ProgressCodec {
+    private static final int ENDS_VIEW = 1;
+    private static final int MAY_HAVE_SKIPPED = 2;
+
     private ProgressCodec() {}
 
     static void write(WireWriter out, Progress progress) {
@@ -27,7 +30,7 @@ final class ProgressCodec {
             } else {
                 FollowingCodec.writePosition(out, stable.position());
             }
-            out.putFlag(stable.endsView());
+            out.putByte((stable.endsView() ? ENDS_VIEW : 0) | (stable.mayHaveSkipped() ? MAY_HAVE_SKIPPED : 0));
         }
     }
 
@@ -71,7 +74,8 @@ final class ProgressCodec {
     private static AppliedSlots readSlots(WireReader in) throws MalformedMessageException {
         long viewId = Fields.readViewId(in);
         Trim last = Fields.readTrim(in);
-        AppliedSlots slots = new AppliedSlots(viewId, last, in.readFlag("state ends its view"));
+        long flags = in.readUnsigned(ENDS_VIEW | MAY_HAVE_SKIPPED, "flags of the applied slots");
+        AppliedSlots slots = new AppliedSlots(viewId, last, (flags & ENDS_VIEW) != 0, (flags & MAY_HAVE_SKIPPED) != 0);
         if (!slots.last().equals(last) || slots.equals(slots.lastSlotOnly())) {
             throw new MalformedMessageException("the applied slots of a promise are not in their shortest form");
         }

@@ -2,6 +2,7 @@ package org.lockstep.ensemble.core;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -13,9 +14,11 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param last by rank, up to the highest rank that has a slot
  * @param endsView whether the state has begun a later view, so that it can apply no more slots of this one
+ * @param mayHaveSkipped whether it has applied a slot when the next view was already decided. It may then have passed
+ *     over slots that the next view dropped.
  */
 @NullMarked
-public record AppliedSlots(long viewId, Trim last, boolean endsView) {
+public record AppliedSlots(long viewId, Trim last, boolean endsView, boolean mayHaveSkipped) {
     public static final AppliedSlots NONE = at(Position.START);
 
     public AppliedSlots {
@@ -24,6 +27,10 @@ public record AppliedSlots(long viewId, Trim last, boolean endsView) {
             ranks--;
         }
         last = ranks == last.ranks() ? last : Trim.of(Arrays.copyOf(last.toArray(), ranks));
+    }
+
+    public AppliedSlots(long viewId, Trim last, boolean endsView) {
+        this(viewId, last, endsView, false);
     }
 
     /** A state of which only the last slot is known. */
@@ -48,6 +55,19 @@ public record AppliedSlots(long viewId, Trim last, boolean endsView) {
         return hasEverySlot && (!endsView || end.lastOrder() == last.lastOrder());
     }
 
+    /**
+     * Whether a log that ends this state's view at {@code end} may have a slot that the state has passed over. Senders
+     * leave out indexes, so the ends alone cannot show that it has none.
+     */
+    public boolean mayHaveSkippedSlotOf(Trim end) {
+        Trim own = padded(Math.max(last.ranks(), end.ranks()));
+        return mayHaveSkipped
+                && !endsView
+                && IntStream.range(0, end.ranks())
+                        .anyMatch(rank -> own.lastIndex(rank) < end.lastIndex(rank)
+                                && Order.of(own.lastIndex(rank) + 1, rank) < last.lastOrder());
+    }
+
     /** Everything that this or {@code other} has, which must be of the same history. */
     public AppliedSlots union(AppliedSlots other) {
         if (viewId != other.viewId) {
@@ -55,11 +75,15 @@ public record AppliedSlots(long viewId, Trim last, boolean endsView) {
         }
         int ranks = Math.max(last.ranks(), other.last.ranks());
         return new AppliedSlots(
-                viewId, Trim.max(List.of(padded(ranks), other.padded(ranks))), endsView || other.endsView);
+                viewId, Trim.max(List.of(padded(ranks), other.padded(ranks))), endsView || other.endsView, mayHaveSkipped || other.mayHaveSkipped);
     }
 
     public AppliedSlots withEndsView(boolean value) {
-        return new AppliedSlots(viewId, last, value);
+        return new AppliedSlots(viewId, last, value, mayHaveSkipped);
+    }
+
+    public AppliedSlots withMayHaveSkipped(boolean value) {
+        return new AppliedSlots(viewId, last, endsView, value);
     }
 
     /** What a release that knows only the last slot can be told. */
@@ -84,12 +108,20 @@ public record AppliedSlots(long viewId, Trim last, boolean endsView) {
         private long viewId;
         private int ranks;
         private boolean endsView;
+        private boolean mayHaveSkipped;
 
         public Tracker(AppliedSlots start) {
             viewId = start.viewId;
             ranks = start.last.ranks();
             endsView = start.endsView;
+            mayHaveSkipped = start.mayHaveSkipped;
             System.arraycopy(start.last.toArray(), 0, last, 0, ranks);
+        }
+
+        /** As {@link #add(Position)}, on a server that knows the view {@code decidedViewId}. */
+        public void add(Position next, long decidedViewId) {
+            add(next);
+            mayHaveSkipped |= decidedViewId > viewId && next.index() >= 0;
         }
 
         /** @param next a slot, or the beginning of a view */
@@ -98,6 +130,7 @@ public record AppliedSlots(long viewId, Trim last, boolean endsView) {
                 viewId = next.viewId();
                 ranks = 0;
                 endsView = false;
+                mayHaveSkipped = false;
             }
             while (ranks <= next.rank()) {
                 last[ranks++] = -1;
@@ -106,7 +139,7 @@ public record AppliedSlots(long viewId, Trim last, boolean endsView) {
         }
 
         public AppliedSlots get() {
-            return new AppliedSlots(viewId, Trim.of(Arrays.copyOf(last, ranks)), endsView);
+            return new AppliedSlots(viewId, Trim.of(Arrays.copyOf(last, ranks)), endsView, mayHaveSkipped);
         }
     }
 }

@@ -51,10 +51,12 @@ public record Lineage(List<History> histories) {
         boolean revivesSlotsSkippedBy(AppliedSlots state, long knownViewId) {
             boolean hasEndedEarlier =
                     state.endsView() && state.viewId() == after.viewId() && knownViewId > state.viewId();
-            return loss == Loss.RESTORE
-                    && trim != null
-                    && hasEndedEarlier
-                    && !state.equals(new AppliedSlots(state.viewId(), trim, true));
+            if (loss != Loss.RESTORE || trim == null) {
+                return false;
+            }
+            // A restore that follows the next view has applied that view's trim.
+            boolean isInDoubt = state.viewId() == after.viewId() && firstViewId > state.viewId() + 2 && state.mayHaveSkippedSlotOf(trim);
+            return isInDoubt || !state.last().equals(new AppliedSlots(state.viewId(), trim, true).last()) && hasEndedEarlier;
         }
     }
 

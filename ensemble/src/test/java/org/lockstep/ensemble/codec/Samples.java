@@ -184,7 +184,7 @@ final class Samples {
         all.add(new Message.Status(viewId(), viewId(), false, false, true,
                 Lineage.NONE.with(new Lineage.History(9, random.nextLong(), new Position(5, 3, 1), Lineage.Loss.RESTORE))));
         all.add(new Message.Promise(viewId(), ballot(), report(), ballot(), null,
-                new Progress(-1, OptionalLong.empty(), false, new Extent(viewId(), new AppliedSlots(viewId(), Trim.of(4, -1, 3), true)))));
+                new Progress(-1, OptionalLong.empty(), false, new Extent(viewId(), new AppliedSlots(viewId(), Trim.of(4, -1, 3), true, random.nextBoolean())))));
         all.add(new Message.Status(viewId(), viewId(), false, false, true,
                 Lineage.NONE.with(new Lineage.History(9, 1, new Position(5, 3, 1), Lineage.Loss.NONE, Trim.of(2, 3)))));
         all.add(new Message.Obstacle(viewId(), "a disk is outdated"));

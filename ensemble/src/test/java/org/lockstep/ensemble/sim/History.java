@@ -12,7 +12,7 @@ import org.lockstep.ensemble.core.ViewRecord;
  * sequences. Only the checkers may act on a hash, because a real server has none.
  */
 final class History {
-    static final History EMPTY = new History(null, null, null, 0, 17);
+    static final History EMPTY = new History(null, null, null, 0, 17, false);
 
     final History before;
     /** The last entry, if it is a slot. */
@@ -21,13 +21,22 @@ final class History {
     final ViewRecord view;
     final int count;
     final long hash;
+    /** Whether a slot of the last slot's view was applied when the next view was already decided. */
+    private final boolean isLate;
 
-    private History(History before, Slot slot, ViewRecord view, int count, long hash) {
+    private History(History before, Slot slot, ViewRecord view, int count, long hash, boolean isLate) {
+        this.isLate = isLate;
         this.before = before;
         this.slot = slot;
         this.view = view;
         this.count = count;
         this.hash = hash;
+    }
+
+    /** This, on a server that has just applied it and knows the view {@code decidedViewId}. */
+    History appliedIn(long decidedViewId) {
+        boolean becomesLate = !isLate && slot != null && decidedViewId > slot.position().viewId();
+        return becomesLate ? new History(before, slot, null, count, hash, true) : this;
     }
 
     History append(Slot next) {
@@ -36,14 +45,14 @@ final class History {
         h = mix(h, next.position().index());
         h = mix(h, next.position().rank());
         h = mix(h, java.util.Arrays.hashCode(next.payload()));
-        return new History(this, next, null, count + 1, h);
+        return new History(this, next, null, count + 1, h, isLate);
     }
 
     History append(ViewRecord next) {
         long h = mix(hash, -next.viewId());
         h = mix(h, next.trim().hashCode());
         h = mix(h, next.members().hashCode());
-        return new History(this, null, next, count + 1, h);
+        return new History(this, null, next, count + 1, h, false);
     }
 
     /** The place of the last entry. */
@@ -78,7 +87,7 @@ final class History {
         while (start.slot != null) {
             start = start.before;
         }
-        AppliedSlots slots = lastSlot().slots().withEndsView(view != null);
+        AppliedSlots slots = lastSlot().slots().withEndsView(view != null).withMayHaveSkipped(view == null && isLate);
         return ViewRecord.levelOf(start.view) >= SharedSettings.LEVEL_APPLIED_SLOTS ? slots : slots.lastSlotOnly();
     }
 

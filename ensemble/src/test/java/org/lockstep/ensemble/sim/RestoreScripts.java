@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.sim;
 
 import java.util.List;
+import java.util.function.Consumer;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Trim;
@@ -107,6 +108,30 @@ final class RestoreScripts {
      * server 3, and comes late.
      */
     static void ofSkippedSlot(ScriptedRun run) {
+        restoreSkippedSlot(run, run.node(4).disk()::replaceState);
+    }
+
+    /** The same if the observer's last checkpoint came before the next view began. */
+    static void ofSlotSkippedAtTheEnd(ScriptedRun run) {
+        restoreSkippedSlot(run, state -> run.node(4).disk().replaceState(state.lastSlot()));
+    }
+
+    /** The same if server 3 itself has that checkpoint. Nobody can tell whether it fits, so the voters wait. */
+    static void ofSlotSkippedByAVoter(ScriptedRun run) {
+        Copies copies = skipSlot(run, state -> run.node(3).disk().replaceState(state.lastSlot()));
+        run.kill(3);
+        copies.restore(run);
+        run.start(3);
+        run.await("outcome of the restore", () -> run.simulation.asksForRecovery() || run.node(3).view() != null);
+    }
+
+    private static void restoreSkippedSlot(ScriptedRun run, Consumer<History> checkpoint) {
+        skipSlot(run, checkpoint).restore(run);
+        run.await("view after the restore", () -> run.node(3).view() != null);
+    }
+
+    /** Returns with server 4 down, and server 3 aware of the last view. {@code checkpoint} gets the state of 4. */
+    private static Copies skipSlot(ScriptedRun run, Consumer<History> checkpoint) {
         Copies copies = Copies.take(run);
         changeView(run);
         run.disconnect(4, 3);
@@ -123,14 +148,13 @@ final class RestoreScripts {
         run.kill(3);
         run.awaitView(1, 2);
         changeView(run);
-        run.node(4).disk().replaceState(run.node(4).applied());
+        checkpoint.accept(run.node(4).applied());
         run.kill(4);
         run.simulation.network().heal();
         run.node(3).skipFeedsFor(SimConfig.SECOND);
         run.start(3);
         run.runMillis(200);
-        copies.restore(run);
-        run.await("view after the restore", () -> run.node(3).view() != null);
+        return copies;
     }
 
     /** The newest log is that of server 3, which has promised as a standby before its state was written. */

@@ -51,6 +51,13 @@ class RestoredDisksTest {
                 edit("election/NewestDisk", "isTrimKnown ?", "false ?")),
         SKIPPED_SLOT_NOT_NOTICED(
                 Script.RESTORE_OF_SKIPPED_SLOT, MIXED, edit("Lineage", "&& hasEndedEarlier", "&& false")),
+        LATE_STATE_IN_DOUBT_KEPT(
+                Script.RESTORE_OF_SLOT_SKIPPED_AT_THE_END, MIXED, edit("Lineage", "return isInDoubt ||", "return")),
+        RESTORE_IN_DOUBT_GOES_AHEAD(
+                Script.RESTORE_OF_SLOT_SKIPPED_BY_A_VOTER,
+                MIXED + "|came before the proposal",
+                edit("election/RestartChoice", "return inDoubt.isEmpty()", "return true"),
+                edit("Lineage", "return isInDoubt ||", "return")),
         STANDBY_HIDES_ITS_LOG(
                 Script.RESTORE_BESIDE_A_STANDBYS_PROMISE,
                 "without the report",

@@ -35,6 +35,8 @@ enum Script implements Scenario {
     RESTORE_BESIDE_DROPPED_SLOTS(3, DURABLE, RestoreScripts::besideDroppedSlots),
     RESTORE_BESIDE_A_STANDBYS_PROMISE(3, DURABLE, RestoreScripts::besideAStandbysPromise),
     RESTORE_OF_SKIPPED_SLOT(3, 1, DURABLE, RestoreScripts::ofSkippedSlot),
+    RESTORE_OF_SLOT_SKIPPED_AT_THE_END(3, 1, DURABLE, RestoreScripts::ofSlotSkippedAtTheEnd),
+    RESTORE_OF_SLOT_SKIPPED_BY_A_VOTER(3, 1, DURABLE, RestoreScripts::ofSlotSkippedByAVoter),
     RESTORE_STOPPED_AFTER_REPAIR(3, DURABLE, RestoreScripts::stoppedAfterRepair),
     RESTORE_BEHIND_LATER_VIEW(3, DURABLE, RestoreScripts::behindLaterView),
     RESTORE_BEHIND_FOLLOWER(3, DURABLE, RestoreScripts::behindFollower),
@@ -75,7 +77,9 @@ enum Script implements Scenario {
     public Simulation.Result run(long seed, PlantedBug bug) {
         ScriptedRun run = new ScriptedRun(seed, voters, observers, policy, bug);
         steps.accept(run);
-        run.awaitRecovery();
+        if (!run.simulation.asksForRecovery()) {
+            run.awaitRecovery();
+        }
         return run.simulation.result();
     }
 

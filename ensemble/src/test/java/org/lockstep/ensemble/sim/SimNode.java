@@ -135,6 +135,11 @@ final class SimNode {
     }
 
     /** From now on its state on disk stays as it is, so it cannot reveal what a log has lost. */
+    /** Why it has its role; empty while it is down. */
+    String cause() {
+        return core == null || !core.isRunning() ? "" : core.cause();
+    }
+
     void skipCheckpoints() {
         skipsCheckpoints = true;
     }
@@ -701,7 +706,8 @@ final class SimNode {
     }
 
     private void apply(History next) {
-        applied = next;
+        ViewRecord decided = core.status().decided();
+        applied = next.appliedIn(decided == null ? 0 : decided.viewId());
         simulation.checker().onDelivered(self, next.position().viewId(), next);
         if (simulation.random().nextInt(20) == 0 && !skipsCheckpoints) {
             checkpoint();

@@ -147,6 +147,9 @@ final class Simulation {
             runUntil(now + 50 * SimConfig.MILLI);
         }
         awaitRelapsedVoters();
+        if (asksForRecovery()) {
+            return result();
+        }
         if (!hasOneView()) {
             throw new SimulationFailure("no view of all after the faults have ended\n" + states()
                     + (config.changesVoters() ? "asked for last: " + SimRoster.at(checker.order()).newest() + ", " + checker.lastDecided() : ""));
@@ -167,6 +170,11 @@ final class Simulation {
             }
         }
         return result();
+    }
+
+    /** Whether the voters wait for an operator, because a restored state may have skipped a slot of the newest log. */
+    boolean asksForRecovery() {
+        return IntStream.rangeClosed(1, config.members()).anyMatch(id -> nodes[id].cause().contains("fits the newest log"));
     }
 
     Result result() {
@@ -235,7 +243,9 @@ final class Simulation {
         after(500 * SimConfig.MILLI, () -> {
             network.heal();
             network.connectAll();
-            victim = config.victim() != 0 && canDoWithout(config.victim()) ? config.victim() : 0;
+            // Until the next view, the victim may have the only copy of what a disk has lied about.
+            boolean mayBeNeeded = config.trouble().faults().contains(Fault.LYING_DISK) && !hasOneView();
+            victim = config.victim() != 0 && !mayBeNeeded && canDoWithout(config.victim()) ? config.victim() : 0;
             suffer();
         });
     }

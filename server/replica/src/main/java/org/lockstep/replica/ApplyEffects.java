@@ -73,6 +73,8 @@ final class ApplyEffects implements Effect.Apply.Executor {
 
     /** Whether {@code effect}, the next in order, can be executed now. If not, a turn is scheduled when it can. */
     boolean isReadyFor(Effect.Apply effect) {
+        ViewRecord decided = current.core().status().decided();
+        applier.setDecidedViewId(decided == null ? 0 : decided.viewId());
         if (effect instanceof Effect.Deliver deliver) {
             return delivery.isReadyFor(deliver.slot());
         }

@@ -19,7 +19,7 @@ class HoledLogsTest {
         CHECKPOINT_HAS_ONLY_LAST_SLOT(
                 Scenario.STANDBY_LATE,
                 DIVERGED,
-                edit("replica/apply/Applier", "Positions.toMark(slots.get())", "Positions.toMark(applied)")),
+                edit("replica/apply/Applier", "Positions.toMark(appliedSlots())", "Positions.toMark(applied)")),
         COPY_HAS_ONLY_LAST_SLOT(
                 Scenario.STANDBY_RESTARTED_BEFORE_CHECKPOINT,
                 "is lost",

@@ -49,6 +49,22 @@ final class NewestDisk {
     }
 
     /**
+     * The servers whose states may have skipped a slot of that base. Only the view after the base's says which slots it
+     * dropped.
+     */
+    static List<Integer> inDoubtAbout(Base base, List<Candidate> voters, ViewRecord last) {
+        if (base.origin() == ViewRecord.Origin.RESTART_CUT || last.viewId() <= base.viewId() + 1) {
+            return List.of();
+        }
+        return voters.stream()
+                .filter(voter -> voter.extent().stable().viewId() == base.viewId())
+                .filter(voter -> voter.extent().stable().mayHaveSkippedSlotOf(base.trim()))
+                .map(voter -> voter.member().serverId())
+                .sorted()
+                .toList();
+    }
+
+    /**
      * A state that has ended the view knows where it ends. The log may also have slots that were dropped before that.
      */
     private static boolean outdates(AppliedSlots state, Base log) {

@@ -116,9 +116,13 @@ final class RestartChoice {
                     + SharedSettings.LEVEL_HISTORIES + " keeps the servers from continuing by themselves");
         }
         Base newest = NewestDisk.among(reports.candidates(), previous);
-        return newest == null || newest.viewId() > previous.viewId()
-                ? waitForRecovery(problem)
-                : new Restart(newest, false);
+        if (newest == null || newest.viewId() > previous.viewId()) {
+            return waitForRecovery(problem);
+        }
+        List<Integer> inDoubt = NewestDisk.inDoubtAbout(newest, reports.candidates(), previous);
+        return inDoubt.isEmpty()
+                ? new Restart(newest, false)
+                : waitForRecovery(problem + ", and no disk shows whether the data of " + servers(inDoubt) + " fits the newest log");
     }
 
     private Wait waitForVoters(String problem) {

@@ -214,7 +214,7 @@ final class Follower {
     }
 
     /** More of the order; {@code deliver} takes its slots. */
-    void onFeed(Message.Feed feed, Consumer<Slot> deliver) {
+    void onFeed(Message.Feed feed, long decidedViewId, Consumer<Slot> deliver) {
         heardAt = context.running.now();
         noteAnswer();
         LogRange range = new LogRange(feed.after(), feed.views(), feed.slots());
@@ -230,7 +230,7 @@ final class Follower {
                 slots.add(feed.slots().get(i).position());
             }
             applied = range.last();
-            slots.add(applied);
+            slots.add(applied, decidedViewId);
         }
         near = feed.near();
         noteFlushed(feed.flushed());

@@ -358,7 +358,7 @@ public final class Outside {
         if (message instanceof Message.Feed feed) {
             if (follower.isFromFeeder(from, feed.stream()) && !awaitsRestart.getAsBoolean()) {
                 long before = follower.stream();
-                follower.onFeed(feed, deliver);
+                follower.onFeed(feed, decided == null ? 0 : decided.viewId(), deliver);
                 pauseIfChanged(before);
                 if (bytesSinceJoinRequest >= context.options.windowBytes()) {
                     askToJoin(decided); // under heavy writes, the members' horizon would pass the last request before the next is due

@@ -37,6 +37,7 @@ public final class Applier implements AppliedRequest {
     private final ObjLongConsumer<Position> slotApplied;
     private final IntConsumer ownApplied;
     private final DeadlyRequests deadly;
+    private long decidedViewId;
     private boolean sawSync;
     /** Null but while a slot of this server is applied. */
     private SlotInFlight ownSlot;
@@ -74,9 +75,14 @@ public final class Applier implements AppliedRequest {
         return StateViews.withEndOfView(state, slots.get());
     }
 
+    /** The newest view that this server knows to be decided. */
+    public void setDecidedViewId(long viewId) {
+        decidedViewId = viewId;
+    }
+
     /** The mark for a checkpoint of the state as it is now. */
     public byte[] mark() {
-        return state.featureLevel() >= SharedSettings.LEVEL_APPLIED_SLOTS ? Positions.toMark(slots.get()) : Positions.toMark(applied);
+        return state.featureLevel() >= SharedSettings.LEVEL_APPLIED_SLOTS ? Positions.toMark(appliedSlots()) : Positions.toMark(applied);
     }
 
     /** A view begins; everything before it is applied. */
@@ -141,7 +147,7 @@ public final class Applier implements AppliedRequest {
             throw new IllegalStateException("slot " + slot.position() + " is out of order after " + applied);
         }
         applied = slot.position();
-        slots.add(applied);
+        slots.add(applied, decidedViewId);
         inSlot = true;
         ownSlot = own;
         ownPlaces = 0;

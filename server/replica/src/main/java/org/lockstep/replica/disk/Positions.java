@@ -8,7 +8,7 @@ import org.lockstep.ensemble.core.Trim;
 
 /**
  * Turns a log position into the mark that a checkpoint carries, and back. From feature level 8 on, the last index of each sender follows,
- * if more than one has a slot.
+ * if more than one has a slot. One more byte says that the state {@linkplain AppliedSlots#mayHaveSkipped may have skipped} a slot.
  */
 public final class Positions {
     private static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
@@ -20,8 +20,9 @@ public final class Positions {
     }
 
     public static byte[] toMark(AppliedSlots slots) {
-        long[] indexes = slots.equals(slots.lastSlotOnly()) ? new long[0] : slots.last().toArray();
-        ByteBuffer out = ByteBuffer.allocate(BYTES + indexes.length * Long.BYTES).put(toMark(slots.position()));
+        int flagBytes = slots.mayHaveSkipped() && !slots.endsView() ? 1 : 0;
+        long[] indexes = slots.last().equals(slots.lastSlotOnly().last()) ? new long[0] : slots.last().toArray();
+        ByteBuffer out = ByteBuffer.allocate(BYTES + indexes.length * Long.BYTES + flagBytes).put(toMark(slots.position()));
         out.asLongBuffer().put(indexes);
         return out.array();
     }
@@ -31,7 +32,7 @@ public final class Positions {
         if (mark == null) {
             return Position.START;
         }
-        if (mark.length < BYTES || mark.length > BYTES + Roster.VOTERS_MAX * Long.BYTES || (mark.length - BYTES) % Long.BYTES != 0) {
+        if (mark.length < BYTES || (mark.length - BYTES) / Long.BYTES > Roster.VOTERS_MAX || (mark.length - BYTES) % Long.BYTES > 1) {
             throw new IllegalStateException("the state's position record has an invalid length of " + mark.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(mark);
@@ -45,6 +46,7 @@ public final class Positions {
         if (indexes.length > 0) {
             ByteBuffer.wrap(mark).position(BYTES).asLongBuffer().get(indexes);
         }
-        return AppliedSlots.at(position).union(new AppliedSlots(position.viewId(), Trim.of(indexes), false));
+        boolean mayHaveSkipped = mark != null && (mark.length - BYTES) % Long.BYTES == 1;
+        return AppliedSlots.at(position).union(new AppliedSlots(position.viewId(), Trim.of(indexes), false, mayHaveSkipped));
     }
 }
