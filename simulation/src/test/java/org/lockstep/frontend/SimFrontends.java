@@ -15,6 +15,7 @@ import org.lockstep.replica.loop.MainLoop;
 /** Front ends that know nothing of the JVM they run in: neither its clocks nor its heap. */
 public final class SimFrontends {
     public static final int TICK_MILLIS = 200;
+    public static final int SYNC_LIMIT_MILLIS = 10_000;
     private static final int TIMEOUT_MILLIS_MIN = 2_000;
     private static final int TIMEOUT_MILLIS_MAX = 30_000;
     private static final int HANDSHAKE_MILLIS = 4_000;
@@ -34,7 +35,7 @@ public final class SimFrontends {
         ClientLimits limits = ClientLimits.of(64, 1000, budgets.watchBytes(), 4 * BYTES_MAX);
         FrontendOptions options = new FrontendOptions(serverId, TICK_MILLIS, TIMEOUT_MILLIS_MIN, TIMEOUT_MILLIS_MAX, 0, 0,
                 HANDSHAKE_MILLIS, true, "SHA1", null, false, limits, AuthRules.NONE, 0, SLOW_REQUEST_MILLIS, SessionPasswords.ZOOKEEPERS,
-                ThrottleConfig.OFF);
+                ThrottleConfig.OFF, SYNC_LIMIT_MILLIS);
         return new Frontend(loop, order, options, lostWrites, new MetricRegistry(),
                 new FrontendClock(clocks::nanoTime, clocks::timeMillis), budgets.outputBytes(), tight ? 1 : BYTES_MAX);
     }

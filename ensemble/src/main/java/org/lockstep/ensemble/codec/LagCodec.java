@@ -24,7 +24,8 @@ final class LagCodec {
             StandbyReason.STOPPING,
             StandbyReason.SLOW_DISK,
             StandbyReason.LOW_DISK,
-            StandbyReason.RELAPSED);
+            StandbyReason.RELAPSED,
+            StandbyReason.RECOVERED);
 
     private LagCodec() {}
 

@@ -20,8 +20,8 @@ import org.lockstep.ensemble.core.ViewRecord;
  * settings of feature level 3. Version 5 adds the views of feature level 4, the promise after an orderly stop, and what
  * concerns slow disks. Version 6 adds the views of feature level 5, histories, the extent in a promise, and obstacles.
  * Version 7 adds the views of feature level 6, and the standby reasons for a low disk and a relapse.
- * Version 8 adds the views of feature level 7. Version 9 adds those of level 8, the trims of their histories, and
- * the last index of each sender in a promise.
+ * Version 8 adds the views of feature level 7. Version 9 adds those of level 8, the trims of their histories,
+ * the last index of each sender in a promise, and the standby reason for a recovery.
  */
 @NullMarked
 public final class ProtocolVersions {
@@ -78,9 +78,6 @@ public final class ProtocolVersions {
         if (message instanceof Message.Promise promise && ProgressCodec.hasSlots(promise.progress())) {
             return translate(withLastSlotOnly(promise), version);
         }
-        if (version >= WITH_SESSION_STEPS) {
-            return message;
-        }
         if (message instanceof Message.Lag lag) {
             Map<Integer, StandbyReason> reasons = new TreeMap<>(lag.reasons());
             reasons.replaceAll((serverId, reason) -> translate(reason, version));
@@ -91,8 +88,9 @@ public final class ProtocolVersions {
 
     private static StandbyReason translate(StandbyReason reason, int version) {
         return switch (reason) {
-            case LOW_DISK -> StandbyReason.PINNED;
-            case RELAPSED -> StandbyReason.STALLED;
+            case LOW_DISK -> version >= WITH_SESSION_STEPS ? reason : StandbyReason.PINNED;
+            case RELAPSED -> version >= WITH_SESSION_STEPS ? reason : StandbyReason.STALLED;
+            case RECOVERED -> StandbyReason.STALLED;
             case SLOW_DISK -> version >= WITH_SESSION_PROGRESS ? reason : StandbyReason.BUSY;
             default -> reason;
         };

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  * <pre>
  *   waiting ◄──► catching up ◄──► standby, guest or observer         outside the view
  *      └──────────────┴─────┬─────────────┘ ▲
- *                           ▼               │ standby only
+ *                           ▼               │ as a standby
  *                      installing ◄──► member ◄──► waiting (cut off)    in the view
  *
  *   any role ──► excluded
@@ -39,6 +39,11 @@ public sealed interface Role {
         return false;
     }
 
+    /** Whether the clients of an earlier role must go. Any other role that does not serve holds them for a while. */
+    default boolean losesClients() {
+        return false;
+    }
+
     /** Whether this process has begun a view, and has not left it. */
     default boolean isInView() {
         return false;
@@ -65,6 +70,11 @@ public sealed interface Role {
         public boolean isInView() {
             return reason == WaitReason.CUT_OFF;
         }
+
+        @Override
+        public boolean losesClients() {
+            return reason == WaitReason.LOW_DISK;
+        }
     }
 
     /**
@@ -76,6 +86,11 @@ public sealed interface Role {
         @Override
         public String label() {
             return "catching up";
+        }
+
+        @Override
+        public boolean losesClients() {
+            return copiesState;
         }
 
         @Override
@@ -145,7 +160,7 @@ public sealed interface Role {
         @Override
         public String nextStep() {
             return switch (reason) {
-                case PINNED, STOPPING -> "";
+                case PINNED, STOPPING, RECOVERED -> "";
                 case LOW_DISK -> "Free up disk space. It rejoins by itself.";
                 case RELAPSED ->
                     "It rejoins after a longer wait, or at once if it is needed. Check its log, CPU, disk and network.";

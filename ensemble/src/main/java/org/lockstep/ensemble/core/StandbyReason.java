@@ -15,7 +15,8 @@ public enum StandbyReason {
     STOPPING("it is shutting down"),
     SLOW_DISK("its disk is much slower than those of the members"),
     LOW_DISK("its disk is nearly full"),
-    RELAPSED("it has failed or lagged repeatedly");
+    RELAPSED("it has failed or lagged repeatedly"),
+    RECOVERED("its trouble has ended, and it waits for a while before it rejoins");
 
     private final String description;
 
@@ -30,7 +31,7 @@ public enum StandbyReason {
 
     /** Whether a standby that reports this reason, or none, would probably stay in the view if it joined. */
     public static boolean isHealthySpare(@Nullable StandbyReason reason) {
-        return reason == null || reason == PINNED || reason == DISTANT;
+        return reason == null || reason == PINNED || reason == DISTANT || reason == RECOVERED;
     }
 
     /** One word, for metrics. */

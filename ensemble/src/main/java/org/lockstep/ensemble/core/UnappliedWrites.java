@@ -19,6 +19,9 @@ import java.util.List;
  * applied: its paths have several cells each, in a wider table. The driver calls, on one thread.
  */
 public final class UnappliedWrites {
+    /** Applied even between two views, when {@link Order#NONE} stands for the rest of the old one. */
+    public static final long UNTOUCHED = Order.NONE - 1;
+
     /** Few, so that a read finds its cell in the processor's cache. */
     private static final int CELL_BITS = 10;
     private static final int CELLS = 1 << CELL_BITS;
@@ -78,20 +81,52 @@ public final class UnappliedWrites {
     /** The view begins: what is left of the one before was applied, or will never be. */
     public void viewBegan(long newViewId) {
         begunViewId = Math.max(begunViewId, newViewId);
-        trackView(newViewId);
-    }
-
-    private void trackView(long newViewId) {
         if (newViewId > viewId) {
             begin(newViewId);
+        } else if (newViewId == viewId) {
+            applied = Math.max(applied, Order.NONE);
         }
+    }
+
+    /** A slot has come before its view has begun here. Only what the old view's unapplied slots touch waits for that beginning. */
+    private void carryInto(long newViewId) {
+        toldAll();
+        readFootprints();
+        viewId = newViewId;
+        Arrays.fill(told, -1);
+        carry(lastTouching);
+        carry(lastWithOtherHash);
+        if (lastLargeTouching != null) {
+            carry(lastLargeTouching);
+        }
+        lastLarge = carried(lastLarge);
+        lastTouchingAll = carried(lastTouchingAll);
+        lastTouchingSome = carried(lastTouchingSome);
+        lastTouchingSubtree = carried(lastTouchingSubtree);
+        last = carried(last);
+        applied = UNTOUCHED;
+    }
+
+    private void carry(long[] cells) {
+        Arrays.setAll(cells, cell -> carried(cells[cell]));
+    }
+
+    private long carried(long order) {
+        return order > applied ? Order.NONE : UNTOUCHED;
+    }
+
+    /** Whether all earlier views are applied. */
+    public boolean hasBegun() {
+        return begunViewId == viewId;
     }
 
     /** These {@link Effect.Secure} were given to the log, in this order. A view's first slots may come before its beginning. */
     public void received(List<Effect> slots) {
         for (int i = 0; i < slots.size(); i++) {
             Slot slot = ((Effect.Secure) slots.get(i)).slot();
-            trackView(slot.position().viewId());
+            if (slot.position().viewId() > viewId) {
+                carryInto(slot.position().viewId());
+            }
             untold.add(slot);
         }
     }
@@ -146,12 +181,9 @@ public final class UnappliedWrites {
         return viewId;
     }
 
-    /**
-     * Whether the place {@code order} ({@link Order}) of the view {@code ofViewId} is behind this member. Between two views nothing
-     * is, because the last slots of the old view may be unapplied, and what they touch has been forgotten.
-     */
+    /** Whether the place {@code order} ({@link Order}) of the view {@code ofViewId} is behind this member. */
     public boolean isApplied(long ofViewId, long order) {
-        return ofViewId < begunViewId || begunViewId == viewId && order <= applied;
+        return ofViewId < begunViewId || ofViewId == viewId && order <= applied;
     }
 
     /** The place to wait for before anything of this hash is read; {@link Order#NONE}, or one that is applied, for none. */

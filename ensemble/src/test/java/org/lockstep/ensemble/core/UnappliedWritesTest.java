@@ -149,6 +149,7 @@ class UnappliedWritesTest {
         receive(at(2, 0, 1), 8);
         assertFalse(writes.isApplied(1, awaited), "a slot of the next view comes before its beginning");
         assertTrue(waits(7));
+        assertFalse(waits(9), "no slot of either view touches it");
         writes.applied(at(1, 5, 0));
         writes.viewBegan(2);
         assertTrue(writes.isApplied(1, awaited));

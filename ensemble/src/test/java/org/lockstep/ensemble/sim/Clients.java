@@ -13,11 +13,13 @@ import java.util.TreeMap;
  */
 final class Clients {
     private static final long ANSWER_NANOS = 3 * SimConfig.SECOND;
+    private static final long SYNC_LIMIT_NANOS = SimConfig.SECOND;
 
     private final Simulation simulation;
     private final SimConfig config;
     private final List<Client> all = new ArrayList<>();
     private final boolean[] cutOff;
+    private final long[] cutOffChanges;
     private int sessions;
     private final long[] drops;
     private AnswerListener listener = (serverId, latencyNanos) -> { };
@@ -44,6 +46,7 @@ final class Clients {
         reading = new SplittableRandom(config.seed());
         drops = new long[config.servers() + 1];
         cutOff = new boolean[config.servers() + 1];
+        cutOffChanges = new long[config.servers() + 1];
         acknowledgedBy = new long[config.servers() + 1];
         for (int i = 0; i < config.servers() * config.load().clientsPerServer(); i++) {
             Client client = new Client();
@@ -126,11 +129,16 @@ final class Clients {
         }
     }
 
+    /** A server that is cut off holds its clients for a while. */
     void cutOff(int serverId, boolean value) {
-        if (value) {
-            dropped(serverId);
-        }
         cutOff[serverId] = value;
+        long change = ++cutOffChanges[serverId];
+        simulation.after(SYNC_LIMIT_NANOS, () -> {
+            if (cutOff[serverId] && cutOffChanges[serverId] == change) {
+                dropped(serverId);
+                cutOff[serverId] = true;
+            }
+        });
     }
 
     /** How often a server has dropped its clients. */

@@ -26,6 +26,7 @@ enum Family {
     STANDBY_RECOVERY(2, seed -> StandbyRecoveryTest.run(seed, PlantedBug.NONE)),
     BURST(10, seed -> pick(Burst.values(), seed).run(seed, PlantedBug.NONE)),
     SCRIPT(5, seed -> pick(Script.values(), seed).run(seed, PlantedBug.NONE)),
+    SHARED_TROUBLES(0, seed -> run(mixed(seed).shared())),
     LYING_DISKS(0, seed -> run(mixed(seed / 10 * 10 + 4))),
     RESTORE_SCRIPT(0, seed -> pick(Script.restores(), seed).run(seed, PlantedBug.NONE)),
     BROKEN_LINK(1, seed -> BrokenLinkTest.requireService(seed, pick(LinkTrouble.values(), seed))),

@@ -33,5 +33,7 @@ enum Fault {
     /** The servers outside the view are too busy to apply what they are fed. */
     SKIPPED_FEEDS,
     /** Once in the run, some or all disks go back to copies of any age. */
-    RESTORED_DISKS
+    RESTORED_DISKS,
+    /** All servers at once have slow disks, lossy links, starved processors or a blip of the network. */
+    SHARED_TROUBLE
 }

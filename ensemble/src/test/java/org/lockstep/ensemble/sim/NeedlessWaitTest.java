@@ -132,7 +132,7 @@ class NeedlessWaitTest {
         outage.node(5).setFsyncNanos(SECOND);
         outage.runFor(5 * SECOND);
         outage.node(2).freeze();
-        outage.runFor(SimConfig.FAILURE_TIMEOUT_NANOS + 20 * MILLI);
+        outage.runFor(SECOND + 50 * MILLI);
         outage.node(2).thaw();
         outage.node(1).pause(120 * MILLI); // so that it gets the last heartbeats of both at once
         outage.runFor(110 * MILLI);

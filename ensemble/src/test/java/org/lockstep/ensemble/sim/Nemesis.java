@@ -77,6 +77,7 @@ final class Nemesis {
             }
             case PROXY_CLOSES -> closeByProxy(victim);
             case STUTTER, SLUGGISH, DISTANT, BAD_LINKS, LOW_DISK, PLANNED_STOP -> new Sickness(simulation, config).strike(fault, victim);
+            case SHARED_TROUBLE -> new Sickness(simulation, config).strikeAll();
             case SKIPPED_FEEDS -> IntStream.rangeClosed(1, config.servers()).forEach(id -> simulation.node(id).skipFeedsFor(span(1, 50)));
             case ABSENT_VOTER -> growth.addAbsentVoter();
             case CLONED_VOTER -> growth.addClonedVoter();

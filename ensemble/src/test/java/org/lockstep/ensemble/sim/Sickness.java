@@ -32,6 +32,25 @@ final class Sickness {
         }
     }
 
+    /** Gives all servers the same trouble for a random time. */
+    void strikeAll() {
+        long end = Math.min(config.calmNanos(), simulation.now() + millis(500, 4000));
+        int kind = simulation.random().nextInt(4);
+        long fsyncNanos = millis(50, 1000);
+        for (int serverId = 1; serverId <= config.servers(); serverId++) {
+            SimNode node = simulation.node(serverId);
+            switch (kind) {
+                case 0 -> {
+                    node.setFsyncNanos(fsyncNanos);
+                    simulation.at(end, () -> node.setFsyncNanos(config.machines().flushNanos()));
+                }
+                case 1 -> spoilLinks(serverId, new LinkQuality(5, 0, false), end);
+                case 2 -> stutter(serverId, millis(80, 100), 6 * SimConfig.MILLI, end);
+                default -> flap(serverId, end - simulation.now(), 0, end);
+            }
+        }
+    }
+
     private long millis(long from, long to) {
         SplittableRandom random = simulation.random();
         return (from + random.nextLong(to - from)) * SimConfig.MILLI;

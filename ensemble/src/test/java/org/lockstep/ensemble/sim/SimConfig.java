@@ -138,7 +138,7 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
     /** The same with a random subset of all faults that can be combined. The seed also decides whether it is small or large. */
     SimConfig swarm() {
         SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 3);
-        List<Fault> candidates = new ArrayList<>(EnumSet.complementOf(EnumSet.of(Fault.LYING_DISK, Fault.RESTORED_DISKS)));
+        List<Fault> candidates = new ArrayList<>(EnumSet.complementOf(EnumSet.of(Fault.LYING_DISK, Fault.RESTORED_DISKS, Fault.SHARED_TROUBLE)));
         candidates.removeAll(VOTER_CHANGES);
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
         for (int draws = 2 << random.nextInt(4); draws > 0; draws--) {
@@ -147,9 +147,16 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
         return with(faults, trouble.crashPerStep(), trouble.unequalDisks());
     }
 
+    /** Troubles that all servers share; in two of three seeds, with pauses or crashes on top. */
+    SimConfig shared() {
+        Set<Fault> faults = EnumSet.of(Fault.SHARED_TROUBLE);
+        faults.addAll(List.of(Set.<Fault>of(), Set.of(Fault.PAUSE), Set.of(Fault.KILL_ONE)).get((int) (seed % 3)));
+        return with(faults, 0, 0);
+    }
+
     /** Whether members move to standby when they lag. */
     boolean hasStandby() {
-        return !Collections.disjoint(trouble.faults(), SICKNESS);
+        return !Collections.disjoint(trouble.faults(), SICKNESS) || trouble.faults().contains(Fault.SHARED_TROUBLE);
     }
 
     /** Most random runs have a fixed lag timeout, which applies from the start and causes more demotions. */

@@ -44,6 +44,7 @@ final class SimNode {
     private Input.LowDisk lowDisk = new Input.LowDisk(false, false);
     private boolean dead;
     private boolean skipsCheckpoints;
+    /** Whether it has clients outside the view, which it serves or holds. */
     private boolean servesOutside;
     private long clockOffset;
     private long tickAt;
@@ -641,12 +642,20 @@ final class SimNode {
         simulation.traceNote(serverId, "is " + role.label() + ": " + change.cause());
         if (role instanceof Role.Excluded) {
             leave();
+        } else if (role.losesClients()) {
+            if (servesOutside) {
+                simulation.clients().dropped(serverId);
+            }
+            servesOutside = false;
         } else if (change.leavesView()) {
             servesOutside = true;
+            simulation.clients().cutOff(serverId, false);
             reads.drop(); // they go through the log now, which the replica's simulator checks
-        } else if (!change.joinsView() && role.servesClients() != change.previous().servesClients()) {
-            servesOutside = role.servesClients() && !role.isInView();
-            reads.drop();
+        } else if (role.servesClients() != change.previous().servesClients()) {
+            servesOutside |= role.servesClients() && !role.isInView();
+            if (!change.joinsView()) {
+                reads.drop();
+            }
             simulation.clients().cutOff(serverId, !role.servesClients());
         }
     }
@@ -797,7 +806,7 @@ final class SimNode {
             simulation.checker().onStateFollowed(self, applied, disk.base());
             simulation.checker().onInstalled(serverId, begin.view(), applied.continuedBy(disk.base()));
             requireOpenView(disk.base());
-            if (servesOutside) {
+            if (servesOutside && ViewRecord.allowsStandby(begin.view())) {
                 keepClients(begin.view().viewId());
             } else {
                 dropClients();

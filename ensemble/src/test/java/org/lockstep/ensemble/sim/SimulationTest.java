@@ -47,6 +47,13 @@ class SimulationTest {
         });
     }
 
+    @Tag("slow")
+    @Test
+    void troublesThatAllServersShareBreakNoPromise() {
+        LongStream.rangeClosed(1, 60).parallel()
+                .forEach(seed -> assertDoesNotThrow(() -> Family.SHARED_TROUBLES.run(seed), "seed " + seed));
+    }
+
     private record Total(long acknowledged, long views, long restarts, long cuts) {
         static final Total NONE = new Total(0, 0, 0, 0);
 

@@ -100,6 +100,11 @@ public final class SimulatorMain {
         run(Family.ofRestores(seed), seed, trace);
     }
 
+    /** The same for a search of the troubles that all servers share. */
+    public static void runSharedSeed(long seed, PrintStream trace) {
+        run(Family.SHARED_TROUBLES, seed, trace);
+    }
+
     private static void run(Family family, long seed, PrintStream trace) {
         Simulation.DEFAULT_TRACE.set(trace);
         try {

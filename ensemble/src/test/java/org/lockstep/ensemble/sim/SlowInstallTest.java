@@ -24,7 +24,7 @@ class SlowInstallTest {
     @Test
     void theSimulatorFindsAStandbyThatDoesNotWait() {
         PlantedCore planted =
-                new PlantedCore(List.of(PlantedBug.edit("following/Outside", "(awaitsMembers ||", "(false ||")));
+                new PlantedCore(List.of(PlantedBug.edit("following/Outside", "serves() && awaitsMembers", "false")));
         planted.assertFinds("clients were dropped", () -> run(1));
     }
 
@@ -32,11 +32,11 @@ class SlowInstallTest {
         Outage outage = new Outage(seed, 3, FsyncPolicy.DURABLE, PlantedBug.NONE);
         long drops = outage.simulation.clients().drops();
         List<SimNode> members = List.of(outage.node(1), outage.node(2));
-        members.forEach(member -> member.setFsyncNanos(FAILURE_TIMEOUT_NANOS));
+        members.forEach(member -> member.setFsyncNanos(3 * FAILURE_TIMEOUT_NANOS));
         outage.node(3).freeze();
         outage.runUntil(() -> !outage.members().contains(3));
         outage.node(3).thaw();
-        outage.runFor(3 * FAILURE_TIMEOUT_NANOS);
+        outage.runFor(6 * FAILURE_TIMEOUT_NANOS);
         members.forEach(member -> member.setFsyncNanos(MILLI));
         outage.runUntil(outage.simulation::hasOneView);
         if (outage.simulation.clients().drops() != drops) {

@@ -102,7 +102,8 @@ class ViewChangeGapTest {
         kill(victim);
         assertGapsWithin(620, 2, 3 * SECOND);
         outage.node(victim).start();
-        assertGapsWithin(820, 2, 5 * SECOND);
+        assertGapsWithin(220, 2, 3 * SECOND); // rule P9
+        assertGapsWithin(820, 2, 15 * SECOND);
         assertEquals(List.of(1, 2, 3), outage.members());
     }
 
@@ -156,7 +157,7 @@ class ViewChangeGapTest {
         outage.node(3).kill(false);
         outage.runFor(5 * SECOND);
         outage.node(3).start();
-        outage.runFor(10 * SECOND);
+        outage.runFor(30 * SECOND);
         assertEquals(List.of(1, 2, 3), outage.members());
     }
 

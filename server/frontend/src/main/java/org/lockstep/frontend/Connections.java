@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.admission.ConnectionLimits;
@@ -195,6 +196,7 @@ final class Connections implements Reception {
         for (Connection connection : List.copyOf(open)) {
             if (!connection.hasSession()
                     && connection.acceptedMillis < deadline
+                    && !connection.channel.hasAnsweredHandshake()
                     && !connection.channel.isAnsweringWord()) {
                 connection.close(Refusal.SILENT, "no session within nio.sessionlessCnxnTimeout");
             }
@@ -205,8 +207,12 @@ final class Connections implements Reception {
         if (drain.hasBegun()) {
             drain.abort();
         } else {
-            List.copyOf(open).forEach(connection -> connection.channel.close());
+            closeIf(connection -> true);
         }
+    }
+
+    void closeIf(Predicate<Connection> chosen) {
+        open.stream().filter(chosen).toList().forEach(connection -> connection.channel.close());
     }
 
     /** As {@link Frontend#shedConnections}. */

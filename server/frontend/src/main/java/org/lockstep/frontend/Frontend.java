@@ -197,7 +197,7 @@ public final class Frontend implements ViewListener {
     /** Enables users' own authentication providers. To be called before the first client connects. */
     public void offerProviders(AuthProviders loaded, Executor mainLoop) {
         providers = new ProviderAuth(order.state(), clock, loaded, mainLoop);
-        pipeline.enableProviders(providers, new ProviderWrites(providers, order, mainLoop, this::isServing, replies::abandoned));
+        pipeline.enableProviders(providers, new ProviderWrites(providers, order, mainLoop, () -> sessions.view() != null, replies::abandoned));
     }
 
     /** Enables the reconfig request. */
@@ -251,6 +251,7 @@ public final class Frontend implements ViewListener {
      *     latest. The replica must keep running until then.
      */
     public void drain(long timeoutMillis, Runnable done) {
+        closeHeld();
         drain.closeAll(timeoutMillis, done);
     }
 
@@ -260,6 +261,7 @@ public final class Frontend implements ViewListener {
      * @param done is told how many sessions have lost their connection
      */
     public void handOver(long timeoutMillis, Consumer<KeptConnection> receiver, IntConsumer done) {
+        closeHeld();
         drain.handOver(timeoutMillis, receiver, done);
     }
 
@@ -312,27 +314,38 @@ public final class Frontend implements ViewListener {
     @Override
     public void cutOff(boolean value) {
         if (value) {
-            warnOfClosing("Lost contact with a majority of the servers");
             service.stoppedServing();
             sessions.suspend();
+            clock.requestTick();
+            if (drain.hasBegun()) {
+                closeConnections();
+            }
         } else {
             sessions.resume();
+            closeSessions(true);
         }
-        closeConnections();
+    }
+
+    /** Closes the connections with read-only sessions, or those with ordinary ones. */
+    private void closeSessions(boolean readOnly) {
+        connections.closeIf(connection -> connection.hasSession() && connection.session().isReadOnly() == readOnly);
+    }
+
+    /** A stop must not wait for the requests that a cut-off server holds. */
+    private void closeHeld() {
+        if (!isServing()) {
+            closeSessions(false);
+        }
     }
 
     @Override
     public void excluded() {
-        warnOfClosing("No longer in the view");
+        EnsembleView view = sessions.view();
+        String reason = view == null || view.isMember() ? "No longer in the view" : "No longer following the log closely enough to serve";
+        LOG.warn("{}: closed {} connections, clients must reconnect to another server", reason, connections.count());
         service.stoppedServing();
         sessions.leaveView();
         closeConnections();
-    }
-
-    private void warnOfClosing(String memberReason) {
-        EnsembleView view = sessions.view();
-        String reason = view == null || view.isMember() ? memberReason : "No longer following the log closely enough to serve";
-        LOG.warn("{}: closed {} connections, clients must reconnect to another server", reason, connections.count());
     }
 
     /** Whether clients can have sessions that write. */

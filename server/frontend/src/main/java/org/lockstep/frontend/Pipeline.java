@@ -52,6 +52,7 @@ final class Pipeline {
     private final Authenticator authenticator;
     private final ReplayStage replays;
     private final RestoreHeartbeats heartbeats;
+    private final WaitingPings waitingPings;
     private final ExpiryGuard expiryGuard;
     private final Admission admission;
     private final LongReads longReads;
@@ -91,6 +92,7 @@ final class Pipeline {
         this.longReads = new LongReads(order.state(), tasks);
         this.streams = new ReplyStreams(tasks, clock, outputBytesMax);
         this.reads = new ReadStage(order, expiryGuard, replies, streams, largeReplyQueue, tasks, clock);
+        this.waitingPings = new WaitingPings(expiryGuard, reads, clock);
         this.writes = new WriteStage(order, audit, this::answerReads);
         listStages();
     }
@@ -149,6 +151,7 @@ final class Pipeline {
         }
         fetches.arrived(request);
         heartbeats.arrived(request);
+        waitingPings.arrived(request);
         advance(connection);
         connection.queue.returnFrame(request);
     }
@@ -280,6 +283,7 @@ final class Pipeline {
 
     void tick(Collection<Connection> open) {
         heartbeats.tick(open);
+        waitingPings.tick();
         admission.tick();
         streams.tick();
     }

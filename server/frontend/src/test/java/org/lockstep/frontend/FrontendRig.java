@@ -140,7 +140,8 @@ final class FrontendRig implements AutoCloseable {
         Server(int id, boolean readOnlyMode, ThrottleConfig throttles) throws Exception {
             this.id = id;
             FrontendOptions options = new FrontendOptions(id, TICK_MILLIS, 2 * TICK_MILLIS, 300 * TICK_MILLIS, 0, 0, 60_000, true, "SHA1",
-                    null, readOnlyMode, ClientLimits.DEFAULTS, AuthRules.NONE, 0, 1000, SessionPasswords.ZOOKEEPERS, throttles);
+                    null, readOnlyMode, ClientLimits.DEFAULTS, AuthRules.NONE, 0, 1000, SessionPasswords.ZOOKEEPERS, throttles,
+                    5 * TICK_MILLIS);
             frontend = on(() -> new Frontend(loop, this, options, lostWrites, metrics,
                     new FrontendClock(() -> nowNanos), UNREAD_BYTES_MAX, WAITING_READ_BYTES_MAX));
             door = ClientDoor.open(loop, new DoorOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50, 1 << 20,

@@ -312,6 +312,7 @@ class ReplayStageTest {
                 0,
                 1000,
                 SessionPasswords.ZOOKEEPERS,
-                ThrottleConfig.OFF)));
+                ThrottleConfig.OFF,
+                500)));
     }
 }

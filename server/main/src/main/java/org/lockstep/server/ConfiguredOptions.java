@@ -22,7 +22,8 @@ final class ConfiguredOptions {
                         .withMultiReads(config.multiReadMaxOps(), config.multiReadMaxResponseBytes()),
                 new AuthRules(config.requiredAuthSchemes(), config.saslFailedClientsAllowed(),
                         config.saslSuperUsers(), config.ensembleNames(), config.certificateRules().pluggedScheme()),
-                config.topSamplesPerSecond(), config.slowRequestMillis(), passwords(config), config.throttles());
+                config.topSamplesPerSecond(), config.slowRequestMillis(), passwords(config), config.throttles(),
+                (long) config.ensemble().syncLimitTicks() * config.tickTimeMillis());
     }
 
     private static SessionPasswords passwords(ServerConfig config) {

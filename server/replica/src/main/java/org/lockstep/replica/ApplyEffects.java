@@ -81,7 +81,10 @@ final class ApplyEffects implements Effect.Apply.Executor {
         if (!(effect instanceof Effect.BeginView begin && begin.fromDisk())) {
             return true;
         }
-        if (!view.role().servesClients()) {
+        if (!ViewRecord.allowsStandby(begin.view())) {
+            view.dismissClients(); // the members may order again what this process has forwarded
+        }
+        if (!view.hasClients()) {
             dropRequests();
         }
         return replay.isDone(begin.view(), current.get()::scheduleTurn);

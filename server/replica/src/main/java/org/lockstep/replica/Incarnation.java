@@ -71,7 +71,7 @@ final class Incarnation implements TransportListener, Effect.Families {
     private boolean turnDue;
     private boolean inTurn;
     private boolean resting;
-    /** Whether it rests in spite of {@link #mustNotRest}. Like a wait for the disk, that only happens before a slot. */
+    /** Whether it rests in spite of {@link #mustNotRest}. */
     private boolean overtimeSpent;
     /** The first of {@link #later} is a slot that is half applied. */
     private boolean inSlot;
@@ -449,7 +449,7 @@ final class Incarnation implements TransportListener, Effect.Families {
         }
     }
 
-    /** Reads wait between two views, and so do this server's writes while it joins or leaves one. */
+    /** Writes wait between two views, and so do this server's reads while it joins or leaves one. */
     private boolean mustNotRest() {
         return beginningViews > 0 || isInTransition();
     }
@@ -469,7 +469,8 @@ final class Incarnation implements TransportListener, Effect.Families {
         Turn turn = any ? turns.get() : null;
         while (canApply()) {
             boolean wasInSlot = inSlot; // some wait for its end, and are served before the next one is half applied
-            applyFirst(mustNotRest() ? Turn.ENDLESS : turn);
+            turn = resting && inSlot ? turns.get() : turn;
+            applyFirst(turn);
             if (over && core.status().role() instanceof Role.Excluded) {
                 return;
             }

@@ -74,9 +74,7 @@ public final class ReplicaStatus {
         return new RoleReport(
                 role.label(),
                 cause,
-                role.nextStep(),
-                role.servesClients(),
-                role.servesClients() || stall.remainsLastResort());
+                role.nextStep(), role.servesClients());
     }
 
     /** The view that this server is a member of, as far as it has begun here. */

@@ -22,6 +22,7 @@ import org.lockstep.ensemble.sim.Rollout;
 final class Network {
     /** The transport closes a connection on which nothing arrives for so long. */
     private static final long SILENCE_NANOS = 2 * World.SECOND;
+    static final int ALL_SERVERS = -1;
     private static final int LOW_DISK_VERSION = 7;
 
     private final World world;
@@ -153,7 +154,7 @@ final class Network {
         }
         way.lastArrival = Math.max(way.lastArrival + 1, world.now() + delay.getAsLong() + distanceNanos[from] + distanceNanos[to]);
         long epoch = way.epoch;
-        if (linkFault != null && (from == faultyServer || to == faultyServer)) {
+        if (linkFault != null && (from == faultyServer || to == faultyServer || faultyServer == ALL_SERVERS)) {
             holdUp(from, to, linkFault.delayNanos(bytes.getAsInt(), from == faultyServer));
         }
         world.at(Math.max(way.lastArrival, way.delayedUntil), () -> {
@@ -190,9 +191,9 @@ final class Network {
         }
     }
 
-    /** Only one server has a bad link at a time. Null repairs it. */
+    /** One server has a bad link at a time, or {@link #ALL_SERVERS} have. Null repairs it. */
     void setLinkFault(int serverId, LinkFault fault) {
-        for (int other = 1; faultyServer != 0 && other < ends.length; other++) {
+        for (int other = 1; faultyServer > 0 && other < ends.length; other++) {
             // Its backlog is already scheduled at the old pace, and would outlast the repair.
             if (Math.max(ways[faultyServer][other].delayedUntil, ways[other][faultyServer].delayedUntil) > world.now() + SILENCE_NANOS) {
                 breakLink(faultyServer, other);

@@ -86,7 +86,10 @@ final class Races {
             slow.setFsyncNanos(12 * SECOND);
             pass(simulation, 500 * MILLI);
             slow.setFsyncNanos(0);
-            simulation.machine(2).standStill(10 * SECOND);
+            simulation.machine(2).kill(false);
+            simulation.machine(1).kill(false);
+            simulation.machine(1).start();
+            simulation.machine(2).start();
             require(
                     simulation
                             .world()

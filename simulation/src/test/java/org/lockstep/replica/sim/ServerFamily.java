@@ -17,7 +17,8 @@ public enum ServerFamily {
     COMBINED(SimConfig.FIRST_COMBINED_SEED),
     LASTING_FAULTS(0),
     RESTORED_DISKS(0),
-    HOLED_LOGS(0);
+    HOLED_LOGS(0),
+    SHARED_TROUBLES(0);
 
     public static final long MAX_NUMBER = 9_999_999;
 
@@ -36,6 +37,7 @@ public enum ServerFamily {
         switch (this) {
             case LASTING_FAULTS -> new LastingFaults(number, trace).run();
             case RESTORED_DISKS -> RestoredDisks.run(number, trace);
+            case SHARED_TROUBLES -> SharedTroubles.runRandom(number, trace);
             case HOLED_LOGS -> {
                 HoledLogs.Scenario[] scenarios = HoledLogs.Scenario.values();
                 HoledLogs.run(scenarios[(int) (number / 10 % scenarios.length)], number, trace);

@@ -16,9 +16,9 @@ final class SessionOutages {
     enum Scenario {
         /** It ends just before Curator would give up, so the clients must have stayed in reach of a server. */
         DISKS_HANG(Balancer::wantsClients),
-        /** The first server is excluded and drops its clients, so Curator starts counting earlier. */
+        /** One disk hangs first, so the others try to go on without it. */
         DISKS_HANG_IN_TURN(Balancer::wantsClients),
-        /** No server can store its promise, so they all stop serving. */
+        /** A server also pauses, but a view change would need the disks too. */
         DISKS_HANG_IN_A_VIEW_CHANGE(Balancer::wantsClients),
         DISKS_HANG_AND_NOBODY_IS_READY(Balancer::isReady),
         /** A standalone server with one client calls fsync on its main loop, so this looks like a pause. */

@@ -23,8 +23,6 @@ class SessionOutagesTest {
     enum Fault {
         STALLED_SERVERS_LEAVE_THE_BALANCER(
                 Scenario.DISKS_HANG, LOST, STALL, "otherVoters().noneMatch(this::isHealthy)"),
-        EXCLUDED_SERVERS_LEAVE_THE_BALANCER(
-                Scenario.DISKS_HANG_IN_A_VIEW_CHANGE, "no server is in reach", STALL, "isStalled() && isLastResort()"),
         TIME_RUNS_IN_A_STALL(Scenario.DISKS_HANG_AND_NOBODY_IS_READY, LOST, SESSIONS, "outages.isStalled()"),
         A_DISK_WAIT_COUNTS(Scenario.DISK_BLOCKS_THE_MAIN_LOOP, LOST, STALL, "lastTroubleAt() >= sinceNanos"),
         OTHER_SERVERS_ARE_NOT_ASKED(

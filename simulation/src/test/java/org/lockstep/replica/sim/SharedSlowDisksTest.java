@@ -15,15 +15,15 @@ import org.lockstep.replica.sim.SharedSlowDisks.Scenario;
 @Tag("slow")
 class SharedSlowDisksTest {
     private static final long SEEDS = 6;
-    private static final String VIOLATION = "no write completes";
+    private static final String VIOLATION = "although";
 
     enum Fault {
         FSYNC_IN_FLIGHT_NOT_COUNTED(
                 Scenario.PAUSE_DURING_THE_FIRST_FSYNC,
-                edit("context/DiskPace", "inFlightNanos = ", "inFlightNanos = 0 * ")),
+                edit("context/DiskPace", "inFlightNanos = waitedNanos", "inFlightNanos = 0")),
         DEMOTES_AT_ANY_PRICE(
                 Scenario.FIXED_LAG_TIMEOUT,
-                edit("election/HealthMonitor", "context.diskPace.isViewChangeTooCostly()", "false"));
+                edit("health/HealthRules", "Math.max(others.lagTimeoutNanos(), others.viewChangeNanos())", "others.lagTimeoutNanos()"));
 
         private final ScriptedFault planted;
 

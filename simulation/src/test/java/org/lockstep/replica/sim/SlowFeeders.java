@@ -35,7 +35,7 @@ final class SlowFeeders {
 
             simulation.machine(1).disk().stick(scenario == Scenario.A_HUNG_DISK);
 
-            probe.requireWrites(CATCH_UP_NANOS, CATCH_UP_NANOS);
+            probe.requireWrites(CATCH_UP_NANOS, 3 * CATCH_UP_NANOS); // rule P9 delays the admission
             require(standby.replica().status().applied().viewId() > viewId, "the standby stays out%n%s", simulation);
             return null;
         });

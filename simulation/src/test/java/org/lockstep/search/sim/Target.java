@@ -23,6 +23,7 @@ record Target(String name, int weight, long maxSeed, LongConsumer run) {
         List<Target> all = new ArrayList<>();
         all.add(new Target("ensemble", 8, MAX_SEED, seed -> SimulatorMain.runSearchSeed(seed, trace)));
         all.add(new Target("ensemble-restores", 2, MAX_SEED, seed -> SimulatorMain.runRestoreSeed(seed, trace)));
+        all.add(new Target("ensemble-shared", 1, MAX_SEED, seed -> SimulatorMain.runSharedSeed(seed, trace)));
         all.add(new Target("crash", 5, MAX_SEED, new CrashSeeds(List.of())::run));
         for (ServerFamily family : ServerFamily.values()) {
             String name = family.name().toLowerCase(Locale.ROOT).replace('_', '-');

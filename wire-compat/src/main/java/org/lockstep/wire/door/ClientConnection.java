@@ -98,6 +98,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean discardedInput;
     private boolean accepted;
     private boolean answersWord;
+    private boolean hasAnsweredHandshake;
     /** Whether a handover has paused the input, so that requests must outlast the client's hang-up. */
     private boolean keepsInput;
     private boolean defersClose;
@@ -279,6 +280,16 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         resumeReading(Pause.HANDSHAKE);
     }
 
+    /** Answers the handshake ahead of {@link #acceptSession}. Requests stay in the socket until then. */
+    public void answerHandshake(int timeoutMillis, long sessionId, byte[] password) {
+        writeConnectResponse(timeoutMillis, sessionId, password, false);
+        flush();
+    }
+
+    public boolean hasAnsweredHandshake() {
+        return hasAnsweredHandshake;
+    }
+
     /** Tells the client that its session is gone for good (timeout 0), then closes. */
     public void refuseSession() {
         writeConnectResponse(0, 0, new byte[16], false);
@@ -286,6 +297,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void writeConnectResponse(int timeoutMillis, long sessionId, byte[] password, boolean readOnly) {
+        if (hasAnsweredHandshake) {
+            return;
+        }
+        hasAnsweredHandshake = true;
         ByteBuf out = output.reserve(HANDSHAKE_ANSWER_BYTES_MAX);
         out.writeInt(Integer.BYTES * 3 + Long.BYTES + password.length + (knowsReadOnly ? 1 : 0));
         out.writeInt(0);

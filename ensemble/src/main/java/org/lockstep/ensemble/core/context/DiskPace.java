@@ -5,9 +5,8 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.time.StallTimer;
 
 /**
- * How long this server waits for its own disk: now, and usually, which is the median of its last few waits. All disks
- * can become slow at once, so other servers are judged by the slowest of the usual wait, the last one and the current
- * one. It affects only liveness and speed.
+ * How long this server waits for its own disk. All disks can become slow at once, so this is also the measure for the
+ * other servers, and for the price of a view change. It affects only liveness and speed.
  */
 @NullMarked
 public final class DiskPace {
@@ -31,7 +30,9 @@ public final class DiskPace {
     private final StallTimer fsync;
     private int next;
     private long lastNanos;
+    private long finishedAt;
     private long inFlightNanos;
+    private boolean isOvertaken;
     private long storedUpTo;
     private long flushedUpTo;
 
@@ -57,6 +58,7 @@ public final class DiskPace {
         finished(fsync.nanos());
         fsync.limitTo(0);
         stall.limitTo(0);
+        isOvertaken = false;
     }
 
     public void tick() {
@@ -68,21 +70,28 @@ public final class DiskPace {
         }
     }
 
-    /** Whether a record or a flush of the whole log has waited for too long. */
+    /** The other voters have finished the step that this server's disk is still working on. */
+    public void overtaken() {
+        isOvertaken = true;
+    }
+
+    /** Rule D5: whether a record or a flush of the whole log has waited for too long, and only here. */
     public boolean isStuck() {
-        return stall.nanos() > slowTimeoutAt(recentNanos());
+        long usualLimit = WAITS_PER_SLOW_TIMEOUT * usualNanos();
+        return isOvertaken && stall.nanos() > Math.max(context.options.slowTimeoutNanos(), usualLimit);
     }
 
     /** The log's current fsync has taken this long so far; 0 if there is none. */
     public void waiting(long waitedNanos) {
-        inFlightNanos = Math.max(0, waitedNanos - TICK_NANOS);
+        inFlightNanos = waitedNanos;
     }
 
     /** An fsync has completed after this long, by {@link Context#awake}. */
     public void finished(long waitedNanos) {
         long nanos = Math.max(0, waitedNanos - TICK_NANOS);
         lastNanos = nanos;
-        waiting(0);
+        finishedAt = context.now;
+        inFlightNanos = 0;
         if (samples[next] != nanos) {
             samples[next] = nanos;
             System.arraycopy(samples, 0, sorted, 0, SAMPLES);
@@ -91,39 +100,40 @@ public final class DiskPace {
         next = (next + 1) % SAMPLES;
     }
 
+    /** The median of the last few waits. */
     private long usualNanos() {
         return sorted[SAMPLES / 2];
     }
 
-    private long recentNanos() {
-        return Math.max(usualNanos(), lastNanos);
+    /** The fsync in flight or the last one, whichever is slower. An idle disk soon counts as fast again. */
+    public long currentNanos() {
+        boolean isRecent = context.now - finishedAt < Math.min(WAITS_PER_VIEW_CHANGE * lastNanos, context.options.slowTimeoutNanos());
+        return Math.max(Math.max(inFlightNanos, fsync.nanos()), isRecent ? lastNanos : 0);
     }
 
-    private long currentNanos() {
-        return Math.max(recentNanos(), inFlightNanos);
-    }
-
-    /** Whether a view change would now stop writes for longer than a member can be silent without having failed. */
-    public boolean isViewChangeTooCostly() {
-        return WAITS_PER_VIEW_CHANGE * currentNanos() > context.options.failureTimeoutNanos();
-    }
-
-    /** For how long a view change usually stops writes because of this disk. A shorter pause is better waited out. */
+    /** For how long a view change would stop writes now. A shorter pause is better waited out. */
     public long viewChangeNanos() {
+        return WAITS_PER_VIEW_CHANGE * Math.max(usualNanos(), currentNanos());
+    }
+
+    /** The same without regard to a disk that has just become slow. */
+    public long usualViewChangeNanos() {
         return WAITS_PER_VIEW_CHANGE * usualNanos();
+    }
+
+    /** Whether writes are going on, and a view change would stop them for longer than a failed member does. */
+    public boolean isViewChangeCostly() {
+        return WAITS_PER_VIEW_CHANGE * currentNanos() > context.options.failureTimeoutNanos();
     }
 
     /** A voter whose commits take longer than this is better left outside a view that has writes. */
     public long toleratedCommitNanos() {
-        return viewChangeNanos() + COMMIT_NANOS_TOLERATED;
+        return usualViewChangeNanos() + COMMIT_NANOS_TOLERATED;
     }
 
     /** How long another disk may make no progress: {@code slowTimeout}, unless this server's needs as long. */
     public long slowTimeoutNanos() {
-        return slowTimeoutAt(currentNanos());
-    }
-
-    private long slowTimeoutAt(long fsyncNanos) {
+        long fsyncNanos = Math.max(usualNanos(), currentNanos());
         return Math.max(context.options.slowTimeoutNanos(), WAITS_PER_SLOW_TIMEOUT * fsyncNanos);
     }
 }

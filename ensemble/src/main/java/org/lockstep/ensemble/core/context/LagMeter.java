@@ -149,6 +149,10 @@ public final class LagMeter {
         servers.values().forEach(server -> server.harm = 0);
     }
 
+    void forgetHarm(int serverId) {
+        server(serverId).harm = 0;
+    }
+
     /** This process was paused for up to that long. */
     void paused(long nanos) {
         own.addDelay(nanos - USUAL_SILENCE_NANOS);
@@ -264,12 +268,12 @@ public final class LagMeter {
         voter.harmNanos = server.harm;
     }
 
-    /** How the members that would remain without this server behave. */
+    /** How the members that would remain without this server behave. The own disk's trouble is no excuse for itself. */
     public Baseline baselineOf(int serverId, ViewRecord view) {
         long roundTrip = ofReplacements(serverId, view, Server::roundTrip);
         return new Baseline(
                 context.options,
-                context.diskPace.viewChangeNanos(),
+                serverId == context.self.serverId() ? context.diskPace.usualViewChangeNanos() : context.diskPace.viewChangeNanos(),
                 usualDelayWithout(serverId, view),
                 ofRemaining(serverId, view, Server::hiccup),
                 ofRemaining(serverId, view, Server::longestDelay),

@@ -116,6 +116,7 @@ public final class Penalties {
     /** Rule P2: a planned stop cancels all strikes, because an operator may have fixed the cause. */
     void stops(int serverId) {
         voters.remove(serverId);
+        context.lagMeter.forgetHarm(serverId);
     }
 
     /** An exclusion or a state copy starts a new incarnation, but does not make this server any healthier. */

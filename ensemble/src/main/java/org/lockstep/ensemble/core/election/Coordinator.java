@@ -146,6 +146,9 @@ final class Coordinator {
             return;
         }
         boolean awaitsNeededServer = awaitsNeededServer();
+        if (deadlines.isOwnDiskLate()) {
+            context.diskPace.overtaken();
+        }
         if (deadlines.isOwnDiskLate() || deadlines.isOver(awaitsNeededServer, phase() == Phase.STAGE || isNewCut)) {
             ranOutOfTime = awaitsNeededServer;
             proposer.giveUp();

@@ -33,7 +33,7 @@ final class Deadlines {
         this.earlierTimeouts = earlierTimeouts;
         startedAt = context.now;
         phaseStartedAt = context.now;
-        allowanceNanos = context.diskPace.viewChangeNanos();
+        allowanceNanos = context.diskPace.usualViewChangeNanos();
     }
 
     /** This server's own promise has arrived. */

@@ -66,7 +66,9 @@ public final class HealthMonitor {
     }
 
     Verdict judge(Observation voter) {
-        return HealthRules.judge(voter, context.options.failureTimeoutNanos(), context.diskPace.slowTimeoutNanos());
+        // A view change would begin by waiting for the fsync in flight anyway.
+        long silenceLimitNanos = Math.max(context.options.failureTimeoutNanos(), context.diskPace.currentNanos());
+        return HealthRules.judge(voter, silenceLimitNanos, context.diskPace.slowTimeoutNanos());
     }
 
     /** For how long that member has sent no heartbeat; 0 for this one. */
@@ -175,7 +177,6 @@ public final class HealthMonitor {
         for (int rank = 0; rank < members.length; rank++) {
             context.lagMeter.observe(view.serverId(rank), view.record(), member(rank));
             nextSlot.observeLag(rank, member(rank));
-            member(rank).isViewChangeTooCostly = context.diskPace.isViewChangeTooCostly();
         }
         for (int serverId : context.electorate.voterIds()) {
             if (view.record().memberOn(serverId) == null && context.peers.hears(serverId)) {

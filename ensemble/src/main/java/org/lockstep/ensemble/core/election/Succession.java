@@ -15,10 +15,14 @@ public final class Succession {
     /** A restarted voter serves nobody until it is admitted, so its wait must not grow with the failure timeout. */
     private static final long ADMISSION_WAIT_NANOS_MAX = 500_000_000;
 
+    /** On slow disks, an admission waits for this many times as long as it would stop writes. */
+    private static final int WAITS_PER_COSTLY_ADMISSION = 10;
+
     private final Context context;
     private final ActiveView view;
     private final Suspicion suspicion;
     private final StallTimer wish;
+    private final StallTimer admission;
     private final long beganAt;
     private boolean planned;
     private DoublingDelay backOff;
@@ -31,6 +35,7 @@ public final class Succession {
         this.suspicion = suspicion;
         beganAt = context.now;
         wish = new StallTimer(() -> context.now);
+        admission = new StallTimer(() -> context.now);
         backOff = before == null ? newBackOff(context.options) : before.backOff.halved(1);
     }
 
@@ -67,7 +72,7 @@ public final class Succession {
     public boolean isDue() {
         long patience = context.options.patienceNanos();
         boolean wanted = planned || suspicion.any() || view.isWedged()
-            || isSettled(Math.min(patience, ADMISSION_WAIT_NANOS_MAX)) && canAdmit()
+            || isSettled(Math.min(patience, ADMISSION_WAIT_NANOS_MAX)) && isAdmissionDue()
             || isSettled(patience) && (canChangeVoters() || context.settings.isChangeDue(view.record()));
         wish.setWaiting(wanted);
         if (!wanted) {
@@ -88,6 +93,13 @@ public final class Succession {
             }
         }
         return context.now - beganAt > waitNanos;
+    }
+
+    /** Rule P9: an incident is usually over before the wait is, but disks that are always slow keep nobody out. */
+    private boolean isAdmissionDue() {
+        admission.setWaiting(canAdmit());
+        return admission.isWaiting() && (!context.diskPace.isViewChangeCostly()
+                || admission.nanos() > WAITS_PER_COSTLY_ADMISSION * context.diskPace.viewChangeNanos());
     }
 
     /** Whether learners among the voters have caught up. */

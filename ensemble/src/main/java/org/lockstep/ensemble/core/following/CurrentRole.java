@@ -64,8 +64,8 @@ public final class CurrentRole {
         if (next instanceof Role.Installing installing) {
             return installing.meanwhile().equals(role);
         }
-        // Only an install leads into the view. Only a member that still has clients leaves it as the same incarnation.
-        return next.isInView() == role.isInView() || role instanceof Role.Member && next instanceof Role.Standby;
+        // Only an install leads into the view. The same incarnation leaves it only as a standby.
+        return next.isInView() == role.isInView() || role.isInView() && next instanceof Role.Standby;
     }
 
     /** During an install a process may lose or regain its clients. After it, it goes on as before, or is a member. */

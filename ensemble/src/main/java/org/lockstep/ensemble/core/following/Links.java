@@ -36,6 +36,7 @@ public final class Links {
         whole.setWaiting(answer);
         broken.setWaiting(!answer);
         broke |= broken.nanos() > context.options.failureTimeoutNanos();
+        broke &= !areWhole();
         untrusted.setWaiting(!areWhole());
     }
 

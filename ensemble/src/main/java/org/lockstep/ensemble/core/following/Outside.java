@@ -46,6 +46,8 @@ public final class Outside {
     private long aloneSince;
     private long attemptAt;
     private boolean gathering;
+    /** Whether this process has served clients with its present state. It holds them while it is cut off. */
+    private boolean hasServed;
     private long nearAt = Long.MIN_VALUE / 2;
     private long installReportedAt = Long.MIN_VALUE / 2;
     private long bytesSinceJoinRequest;
@@ -159,7 +161,7 @@ public final class Outside {
     /** {@code status}: what this process says of itself; {@code decided}: the newest view it knows to be decided, or null. */
     public Wish tick(Message.Status status, ViewRecord decided) {
         long decidedViewId = status.decidedViewId();
-        probation.check(decided, probe.isSlow() && mayStandBy(decided));
+        probation.check(decided, probe.isSlow() && mayStandBy(decided), probe.answers());
         if (greet(status)) {
             context.clones.report(context.self);
             askToJoin(decided);
@@ -175,7 +177,8 @@ public final class Outside {
             follower.tick(decided);
         }
         pauseIfChanged(before);
-        boolean staysOut = onlyFollows() || serves() || (links.keepOut() || isOnProbation(decided)) && (probe.answers() || probe.isSlow());
+        hasServed |= serves();
+        boolean staysOut = onlyFollows() || hasServed || (links.keepOut() || isOnProbation(decided)) && (probe.answers() || probe.isSlow());
         become(staysOut && isCloseEnough(decided) ? servingRole(decided) : idleRole(status, decided), decided);
         context.lagReports.publish(ownReport());
         if (serves()) {
@@ -339,7 +342,7 @@ public final class Outside {
 
     /**
      * Who only follows serves while it is as good as up to date; a feeder that is lost is missed only after a while. A standby has
-     * more time to catch up, because falling behind is why it left the view. So has anyone while the members install a view,
+     * more time to catch up, because falling behind is why it left the view. Anyone waits while the members install a view,
      * because they feed nobody and commit nothing meanwhile.
      */
     private boolean isCloseEnough(ViewRecord decided) {
@@ -348,8 +351,8 @@ public final class Outside {
         }
         installReportedAt = Math.max(installReportedAt, context.peers.installReportedAt(decided));
         boolean awaitsMembers = context.running.now() - installReportedAt < context.options.failureTimeoutNanos();
-        boolean catchesUp = serves() && (awaitsMembers || probation.reason() != null && follower.isFed());
-        return context.now - nearAt < context.options.failureTimeoutNanos()
+        boolean catchesUp = serves() && probation.reason() != null && follower.isFed();
+        return context.now - nearAt < context.options.failureTimeoutNanos() || serves() && awaitsMembers
                 || catchesUp && context.now - nearAt < context.options.slowTimeoutNanos();
     }
 
@@ -422,6 +425,7 @@ public final class Outside {
     private void onBehind(ViewRecord decided) {
         nearAt = Long.MIN_VALUE / 2;
         become(new Role.CatchingUp(true), decided);
+        hasServed = false;
         forwards.forget();
         follower.onBehind();
     }

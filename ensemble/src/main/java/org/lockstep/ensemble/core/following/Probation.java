@@ -45,14 +45,21 @@ public final class Probation {
         unwellAt = context.now;
     }
 
-    /** @param hasSlowDisk whether its admission would hold up all writes for too long */
-    void check(@Nullable ViewRecord decided, boolean hasSlowDisk) {
+    /**
+     * @param hasSlowDisk whether its admission would hold up all writes for too long
+     * @param diskAnswers whether its last fsync was quick enough
+     */
+    void check(@Nullable ViewRecord decided, boolean hasSlowDisk, boolean diskAnswers) {
         int serverId = context.self.serverId();
         StandbyReason complaint = context.lagReports.takeComplaint();
         // A server that has just started is busy catching up, so only its distance is held against it.
         if (hasSlowDisk || complaint == StandbyReason.DISTANT || complaint != null && reason != null) {
             reason = hasSlowDisk ? StandbyReason.SLOW_DISK : complaint;
             unwellAt = context.now;
+        } else if (reason == StandbyReason.LOW_DISK && context.lagReports.ownWish() == null
+                || reason == StandbyReason.SLOW_DISK && diskAnswers
+                || reason == StandbyReason.DISTANT && context.now - unwellAt > context.options.failureTimeoutNanos() && context.peers.hearsMajority()) {
+            reason = StandbyReason.RECOVERED;
         }
         // The members may know of departures that this process does not, such as the crashes of earlier ones.
         isKeptOutByMembers =

@@ -67,8 +67,12 @@ public record Baseline(
         return USUAL_SILENCE_NANOS + shortestTimeoutNanos();
     }
 
+    boolean isViewChangeCostly() {
+        return viewChangeNanos > options.failureTimeoutNanos();
+    }
+
     long harmLimitNanos() {
-        return Math.max(HARM_FACTOR * shortestTimeoutNanos(), lagTimeoutNanos()) + HARM_FACTOR * harmNanos;
+        return Math.max(HARM_FACTOR * Math.max(shortestTimeoutNanos(), viewChangeNanos), lagTimeoutNanos()) + HARM_FACTOR * harmNanos;
     }
 
     /** Under overload a queue may never empty, so a round trip must also exceed the others' delays. */

@@ -37,10 +37,10 @@ public final class HealthRules {
         if (others == null) {
             return Verdict.HEALTHY;
         }
-        if (voter.isMember && !voter.isViewChangeTooCostly && stallsWrites(voter, others)) {
+        if (voter.isMember && stallsWrites(voter, others)) {
             return Verdict.STALLED; // rule H7
         }
-        if (voter.roundTripNanos > others.roundTripLimitNanos()) {
+        if (voter.roundTripNanos > others.roundTripLimitNanos() && !others.isViewChangeCostly()) {
             return Verdict.DISTANT; // rule H8
         }
         if (hasHungDisk(voter, others)) {
@@ -79,7 +79,7 @@ public final class HealthRules {
     }
 
     private static boolean stallsWrites(Observation member, Baseline others) {
-        long timeout = others.lagTimeoutNanos();
+        long timeout = Math.max(others.lagTimeoutNanos(), others.viewChangeNanos());
         return member.silenceNanos >= timeout && member.slotWaitNanos >= timeout / 2;
     }
 

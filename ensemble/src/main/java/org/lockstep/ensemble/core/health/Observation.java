@@ -32,9 +32,6 @@ public final class Observation {
     /** How the other members behave. Null while nobody is moved to standby, and the fields below are then unused. */
     public @Nullable Baseline baseline;
 
-    /** Whether the observer's disk is so slow that a view change would take longer than the voter can be silent. */
-    public boolean isViewChangeTooCostly;
-
     /** For how long the next slot has not become stable, whoever is at fault. */
     public long slotWaitNanos;
 

@@ -148,7 +148,7 @@ final class InView implements RoleHandler {
             boolean isIdle = context.now - deliveredAt > IDLE_TIMEOUTS * timeoutNanos;
             long nanos = isIdle || !context.lagMeter.isEnabledIn(view.record())
                     ? context.diskPace.viewChangeNanos() + timeoutNanos
-                    : context.diskPace.toleratedCommitNanos();
+                    : Math.max(context.diskPace.viewChangeNanos(), context.diskPace.toleratedCommitNanos());
             context.out.send(serverId, new Message.CommitLimit(nanos));
         }
     }

@@ -242,6 +242,9 @@ final class Lifecycle {
             throw new IllegalStateException("the role " + role.get() + " does not fit the active view "
                     + (active == null ? null : active.record()) + " and the decided view " + decidedViewId());
         }
+        if (isInstalling() && context.peers.newestDecided() > decidedViewId()) {
+            context.diskPace.overtaken();
+        }
         stall.tick(isInstalling() || active == null && context.peers.installReportedAt(decided) != Peers.NEVER);
     }
 
@@ -363,9 +366,9 @@ final class Lifecycle {
         return outvoted;
     }
 
-    /** A member that is cut off has no clients to keep, and one that has lost its vote may have to change its role. */
+    /** A member that has lost its vote may have to change its role. */
     private boolean mayStandBy(ViewRecord view) {
-        return ViewRecord.allowsStandby(view) && view.memberOn(context.self.serverId()) == null && role.get().servesClients()
+        return ViewRecord.allowsStandby(view) && view.memberOn(context.self.serverId()) == null
                 && view.listsDisk(context.self.serverId(), context.self.diskId());
     }
 

@@ -282,17 +282,14 @@ class EnsembleMemberTest {
     }
 
     @Test
-    void aMemberWhoseDiskHasStoppedLeaves() {
+    void aMemberWhoseDiskHasStoppedStaysIfItsLeavingWouldHelpNobody() {
         Bench bench = afterFirstView(options());
         // The other one cannot go on without it: two are the least majority.
         bench.silence(1);
         bench.stuck = 0;
-        bench.run(4000);
-        assertTrue(bench.roles().stream().noneMatch(Role.Excluded.class::isInstance));
-        bench.run(5000);
+        bench.run(20_000);
 
-        assertTrue(bench.roles().stream().anyMatch(Role.Excluded.class::isInstance));
-        assertFalse(bench.members.get(0).mayTakeMore());
+        assertTrue(bench.roles().stream().noneMatch(Role.Excluded.class::isInstance));
     }
 
     @Test

@@ -147,7 +147,7 @@ public enum PlantedBug {
     /** A coordinator gives up after a fixed time, even on a server that the view needs. */
     FIXED_DEADLINES(
             edit("election/Coordinator", "!context.peers.hearsMajority()", "true"),
-            edit("election/Deadlines", "context.diskPace.viewChangeNanos()", "0"),
+            edit("election/Deadlines", "context.diskPace.usualViewChangeNanos()", "0"),
             edit("election/Deadlines", "if (!hasOwnPromise)", "if (false)")),
     /** A standby with a slow disk never asks to join. */
     SLOW_SPARE_REFUSED(edit("following/DiskProbe", "context.now < worksUntil", "false")),

@@ -140,7 +140,7 @@ class RoleTest {
         voter.become(Role.MEMBER, "", view);
         assertRefused(voter, Role.GUEST, view);
         voter.become(Role.CUT_OFF, "", view);
-        assertRefused(voter, new Role.Standby(StandbyReason.STALLED), view);
+        assertRefused(voter, Role.GUEST, view);
         voter.become(new Role.Excluded(), "", view);
         assertRefused(voter, Role.STARTING, view);
 

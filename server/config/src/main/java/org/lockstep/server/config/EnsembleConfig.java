@@ -18,7 +18,7 @@ import org.lockstep.fsync.FsyncPolicy;
  * @param version of the membership: the suffix of the dynamic file's name, else 0
  * @param listenOnAllIps {@code quorumListenOnAllIPs}: other servers are accepted on every address of the machine
  * @param initLimitTicks {@code initLimit}, shown by {@code conf} and otherwise without effect
- * @param syncLimitTicks {@code syncLimit}, likewise
+ * @param syncLimitTicks {@code syncLimit}: how long clients are held while this server is cut off
  * @param heartbeatMillis {@code heartbeatMillis}: how often a server says that it makes progress
  * @param failureTimeoutMillis {@code failureTimeout}: who has said nothing for so long is voted out; at least 8 {@code
  *     heartbeatMillis}, so that {@link #patienceMillis} is twice as long as a coordinator is silent at most

@@ -115,10 +115,10 @@ final class EnsembleReader {
         return Boolean.parseBoolean(source.given(setting.key));
     }
 
-    /** They only show in {@code conf}; so they stay among the keys that are named as being without effect. */
+    /** Only peeks at the key, so that {@code initLimit} stays among those that are named as being without effect. */
     private int ticks(Setting setting) {
         int absent = Integer.parseInt(setting.absent);
-        String text = source.peek(setting.key);
+        String text = setting == Setting.SYNC_LIMIT ? source.fileOnly(setting.key) : source.peek(setting.key);
         return source.keep(setting,
             source.attempt(() -> source.toInt(setting.key, text, absent, Integer.MIN_VALUE, Integer.MAX_VALUE), absent));
     }

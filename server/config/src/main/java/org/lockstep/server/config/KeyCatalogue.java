@@ -15,7 +15,7 @@ import java.util.TreeSet;
  */
 final class KeyCatalogue {
     /** Nothing in Lockstep corresponds: harmless. A trailing dot marks a prefix. */
-    private static final Set<String> NO_EFFECT = Set.of("initLimit", "syncLimit", "connectToLearnerMasterLimit", "electionAlg",
+    private static final Set<String> NO_EFFECT = Set.of("initLimit", "connectToLearnerMasterLimit", "electionAlg",
         "group.", "weight.", "quorumListenOnAllIPs", "peerType", "syncEnabled", "autopurge.", "snapCount", "snapSizeLimitInKb",
         "txnLogSizeLimitInKb", "preAllocSize", "commitLogCount", "snapshotSizeFactor", "maxResponseCacheSize",
         "maxGetChildrenResponseCacheSize", "flushDelay", "maxWriteQueuePollTime", "maxBatchSize", "emulate353TTLNodes",

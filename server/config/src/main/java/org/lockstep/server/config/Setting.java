@@ -363,7 +363,7 @@ public enum Setting {
     INIT_LIMIT(ENSEMBLE, "initLimit", text("any integer").in(FILE), "10", RESTART,
         "Only shown by `conf`; see `failureTimeout`"),
     SYNC_LIMIT(ENSEMBLE, "syncLimit", text("any integer").in(FILE), "5", RESTART,
-        "Only shown by `conf`; see `slowTimeout`"),
+        "For how many ticks a server keeps its clients once it is cut off from the others; at most about half of each session's timeout"),
     FAILURE_TIMEOUT(ENSEMBLE, "failureTimeout", number(100, 600_000), "1000", RESTART,
         "A server without progress for this long (ms) is removed from the view. Must be at least 8 times `heartbeatMillis`,"
             + " or elections would interrupt each other. An idle server can be removed after three quarters of that time"),

@@ -90,7 +90,7 @@ class EnsembleConfigTest {
         assertEquals(1000, ensemble.failureTimeoutMillis());
         assertEquals(50, ensemble.heartbeatMillis());
         assertEquals(List.of(), config.warnings());
-        assertTrue(config.notices().toString().contains("initLimit, syncLimit"), config.notices().toString());
+        assertTrue(config.notices().toString().contains("initLimit"), config.notices().toString());
     }
 
     @Test

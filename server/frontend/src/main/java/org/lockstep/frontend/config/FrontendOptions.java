@@ -17,12 +17,14 @@ package org.lockstep.frontend.config;
  * @param slowRequestMillis what takes longer is logged; 0 for nothing
  * @param passwords what sessions are taken up again with
  * @param throttles as they are at the start
+ * @param syncLimitMillis how long clients are held while this server is cut off
  */
 public record FrontendOptions(int serverId, int tickTimeMillis, int minSessionTimeoutMillis, int maxSessionTimeoutMillis,
         int maxClientCnxns, int maxCnxns, int handshakeTimeoutMillis, boolean digestEnabled,
         String digestAlgorithm, String superDigest, boolean readOnlyMode, ClientLimits limits, AuthRules rules,
-        int topSamplesPerSecond, int slowRequestMillis, SessionPasswords passwords, ThrottleConfig throttles) {
+        int topSamplesPerSecond, int slowRequestMillis, SessionPasswords passwords, ThrottleConfig throttles, long syncLimitMillis) {
     private static final int SLOW_REQUEST_MILLIS = 1000;
+    private static final long SYNC_LIMIT_TICKS = 5;
 
     /** With the limits that hold unless told otherwise. */
     public FrontendOptions(int serverId, int tickTimeMillis, int minSessionTimeoutMillis, int maxSessionTimeoutMillis,
@@ -30,7 +32,7 @@ public record FrontendOptions(int serverId, int tickTimeMillis, int minSessionTi
             String digestAlgorithm, String superDigest, boolean readOnlyMode) {
         this(serverId, tickTimeMillis, minSessionTimeoutMillis, maxSessionTimeoutMillis, maxClientCnxns, maxCnxns,
                 handshakeTimeoutMillis, digestEnabled, digestAlgorithm, superDigest, readOnlyMode, ClientLimits.DEFAULTS, AuthRules.NONE,
-                0, SLOW_REQUEST_MILLIS, SessionPasswords.ZOOKEEPERS, ThrottleConfig.OFF);
+                0, SLOW_REQUEST_MILLIS, SessionPasswords.ZOOKEEPERS, ThrottleConfig.OFF, SYNC_LIMIT_TICKS * tickTimeMillis);
     }
 
     /** The session timeout that a client gets which asks for {@code timeoutMillis}. */

@@ -13,6 +13,8 @@ import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
 import org.lockstep.replica.view.FreshReads;
 import org.lockstep.wire.door.Refusal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this server from answering for a session that other servers may expire. A client trusts its session for two
@@ -27,6 +29,7 @@ import org.lockstep.wire.door.Refusal;
  */
 @NullMarked
 public final class ExpiryGuard implements Stage {
+    private static final Logger LOG = LoggerFactory.getLogger(ExpiryGuard.class);
     private static final String REASON = "this server has lost contact with the others, who may expire the session";
 
     private final FreshReads lease;
@@ -116,6 +119,39 @@ public final class ExpiryGuard implements Stage {
     void resumeAll() {
         awaitingLease.forEach(Connection::resumeLater);
         awaitingLease.clear();
+    }
+
+    /**
+     * Closes the connections that this server has held for long enough while it is cut off. A member's clients keep
+     * half of their timeout to find another server. Elsewhere an idle session's confirmation is older to begin with.
+     *
+     * @param isOver whether {@code syncLimit} has passed
+     * @return whether any connection is still held
+     */
+    boolean closeHeld(Collection<LocalSession> sessions, boolean isMember, boolean isOver) {
+        int held = 0;
+        int closed = 0;
+        for (LocalSession session : List.copyOf(sessions)) {
+            Connection connection = session.connection;
+            if (connection == null) {
+                continue;
+            }
+            long limitNanos = session.thirdOfTimeoutNanos() * (isMember ? 3 : 4) / 2;
+            if (isOver || unconfirmedNanos(session) >= limitNanos) {
+                awaitingLease.remove(connection);
+                connection.close(Refusal.NOT_SERVING, REASON);
+                closed++;
+            } else {
+                held++;
+            }
+        }
+        if (closed > 0 && held == 0) {
+            String reason = isMember
+                    ? "Lost contact with a majority of the servers"
+                    : "No longer following the log closely enough to serve";
+            LOG.warn("{}: closed the last {} connections, clients must reconnect to another server", reason, closed);
+        }
+        return held > 0;
     }
 
     /** Closes the connections that have been without confirmation for too long. */

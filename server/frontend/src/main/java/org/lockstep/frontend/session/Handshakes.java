@@ -133,6 +133,7 @@ public final class Handshakes {
             create(connection, timeoutMillis);
         } else if (isWelcome(connection, request)) {
             sessions.dismiss(request.sessionId());
+            sessions.earlyAnswers().add(connection, request.sessionId(), timeoutMillis);
             attach(connection, request.sessionId(), timeoutMillis, 1);
         }
     }

@@ -85,6 +85,7 @@ public final class Sessions implements SessionListener {
     private final SessionReports reports;
     private final ExpiryGuard guard;
     private final RefusedSessions refused;
+    private final EarlyAnswers earlyAnswers;
     private final long tickMillis;
     private final long idleTickMillis;
     private Outages outages = Outages.NONE;
@@ -93,6 +94,7 @@ public final class Sessions implements SessionListener {
     private long joinedViewId;
     /** When this server was cut off or stalled; {@code Long.MAX_VALUE} while the timers run. */
     private long suspendedMillis = Long.MAX_VALUE;
+    private long cutOffMillis;
     private boolean isStopping;
     private boolean confirming;
     /** Whether this process or the order stood still since the last marker went, or right before. */
@@ -126,7 +128,8 @@ public final class Sessions implements SessionListener {
         this.reports = new SessionReports(order, clock);
         this.guard = new ExpiryGuard(order.freshReads(), reports, clock);
         this.refused = new RefusedSessions(order, clock);
-        order.setSessionReportListener(report -> SessionReports.decode(report, this::heardDirectly));
+        this.earlyAnswers = new EarlyAnswers(order, this, options, clock);
+        order.setSessionReportListener(this::onNote);
     }
 
     public void setOutages(Outages value) {
@@ -257,12 +260,13 @@ public final class Sessions implements SessionListener {
     }
 
     /**
-     * This server is about to close its connections, and nobody expires until it serves again. Clients that were on schedule then
+     * This server is cut off or about to close its connections, and nobody expires until it serves again. Clients that were on schedule then
      * have a whole timeout, as after ZooKeeper's election, because they may have backed off.
      */
     public void suspend() {
         noticePause();
         stopTimers();
+        cutOffMillis = clock.nowMillis();
         for (LocalSession session : guarded.values()) {
             if (isOnSchedule(session)) {
                 touch(session, Math.max(session.lastHeardMillis, suspendedMillis));
@@ -293,7 +297,7 @@ public final class Sessions implements SessionListener {
         }
     }
 
-    /** The connections are about to close. As after a fail-over, each client gets a full timeout to find another server. */
+    /** The connections may have to close. As after a fail-over, each client gets a full timeout to find another server. */
     private void reportLast() {
         if (view != null) {
             reports.sendLast(view, takeUnreported(session -> session.connection != null));
@@ -416,6 +420,34 @@ public final class Sessions implements SessionListener {
         }
     }
 
+    private void onNote(byte[] note) {
+        if (!earlyAnswers.onNote(note)) {
+            SessionReports.decode(note, this::heardDirectly);
+        }
+    }
+
+    EarlyAnswers earlyAnswers() {
+        return earlyAnswers;
+    }
+
+    boolean hears(int serverId) {
+        return outages.hears(serverId);
+    }
+
+    /** Its client is resuming this session somewhere. Returns whether this server will not expire it within a timeout from now. */
+    boolean renew(long sessionId, int attach) {
+        LocalSession session = guarded.get(sessionId);
+        if (!state.hasSession(sessionId) || state.attach(sessionId) != attach || order.freshReads().mayEnd(sessionId)
+                || session != null && session.closing) {
+            return false;
+        }
+        if (session != null) {
+            session.heardSinceOutage = true;
+            touch(session, clock.nowMillis());
+        }
+        return true;
+    }
+
     private void heardDirectly(long sessionId, int attach) {
         LocalSession session = guarded.get(sessionId);
         if (session != null && session.attach == attach) {
@@ -531,7 +563,12 @@ public final class Sessions implements SessionListener {
         tickDueMillis = now + idleTickMillis;
         tickRequested = false;
         pauses.removeIf(pause -> settle(pause, now));
-        if (view == null || !order.role().servesClients()) {
+        earlyAnswers.tick();
+        if (view == null) {
+            return;
+        }
+        if (!order.role().servesClients()) {
+            holdClients(now);
             return;
         }
         if (mustReport) {
@@ -544,6 +581,13 @@ public final class Sessions implements SessionListener {
         }
         boolean expiresSoon = confirming || expiry.hasDueBy(now + idleTickMillis + LATE_MILLIS_MAX);
         if (mustReport || expiresSoon) {
+            requestTick();
+        }
+    }
+
+    private void holdClients(long now) {
+        boolean isOver = now - cutOffMillis >= options.get().syncLimitMillis();
+        if (guard.closeHeld(guarded.values(), view.isMember(), isOver)) {
             requestTick();
         }
     }

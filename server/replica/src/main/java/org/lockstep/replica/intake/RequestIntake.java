@@ -314,7 +314,7 @@ public final class RequestIntake implements RequestOrder {
 
     /** Runs a step of a replay, then sends the replies and watch events that it has caused. */
     public void answerAfter(Runnable applying) {
-        if (!role().servesClients()) {
+        if (!view.hasClients()) {
             applying.run();
             return;
         }

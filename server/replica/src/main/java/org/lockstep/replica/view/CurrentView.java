@@ -41,6 +41,8 @@ public final class CurrentView {
     private ViewRecord latest;
     private int rank;
     private boolean changing;
+    /** Whether the listener has been told of a view since it last had to drop its clients. */
+    private boolean hasClients;
 
     /** @param zxidsPerView requests ordered in one view before it gives way to the next */
     public CurrentView(StateMachine state, Applier applier, Barriers barriers, FreshReads freshReads, ReplicaSettings settings,
@@ -137,23 +139,37 @@ public final class CurrentView {
         role.apply(change);
         Role now = change.role();
         freshReads.roleChanged(now);
+        if (now.losesClients()) {
+            dismissClients();
+            return;
+        }
+        boolean togglesService = now.servesClients() != change.previous().servesClients();
+        boolean hadClients = hasClients;
         if (change.leavesView()) {
             latest = change.decided();
+        }
+        if (change.leavesView() || change.joinsView() || togglesService && now.servesClients() && !now.isInView()) {
             announce(self);
-        } else if (change.joinsView()) {
-            announce(self);
-        } else if (now.servesClients() != change.previous().servesClients()) {
-            if (now.isInView()) {
-                listener.cutOff(!now.servesClients());
-            } else if (now.servesClients()) {
-                announce(self);
-            } else {
-                listener.excluded();
-            }
+        }
+        if (togglesService && hadClients) {
+            listener.cutOff(!now.servesClients());
+        }
+    }
+
+    /** Whether clients are served, or held while this server is cut off. */
+    public boolean hasClients() {
+        return hasClients;
+    }
+
+    /** The clients must go, although this incarnation goes on. */
+    public void dismissClients() {
+        if (hasClients) {
+            dropClients();
         }
     }
 
     private void announce(MemberId self) {
+        hasClients = true;
         // A view that ended before it began here may name this process.
         List<MemberId> members = role.get().isInView() ? latest.members()
                 : latest.members().stream().filter(member -> !member.equals(self)).toList();
@@ -173,6 +189,7 @@ public final class CurrentView {
     }
 
     private void dropClients() {
+        hasClients = false;
         freshReads.left();
         listener.excluded();
     }

@@ -181,15 +181,20 @@ public final class FreshReads {
         if (outside) {
             return markerIsUnsent ? markersSent : markersSent + 1;
         }
-        awaited = Order.NONE;
+        awaited = UnappliedWrites.UNTOUCHED;
         if (!writes.isEmpty()) {
             paths.ofRead(opcode, record, offset, length, ofRead);
             awaitSessionEnds(opcode, record, offset, length);
             // The view that the places belong to may not have begun, and may have more voters.
-            boolean isSoleVoter = soleVoter && writes.isApplied(writes.viewId(), Order.NONE);
+            boolean isSoleVoter = soleVoter && writes.hasBegun();
             awaited = isSoleVoter ? Math.min(awaited, lastFedAhead) : awaited;
         }
         return writes.isApplied(writes.viewId(), awaited) && (wasLeased || isLeased()) ? NOTHING : awaited;
+    }
+
+    /** Whether a slot that is not applied yet may end this session. */
+    public boolean mayEnd(long sessionId) {
+        return mayEnd.test(sessionId);
     }
 
     /** Whether reads need a lease, and there is one now. The clock is asked: a process that was stopped must not go by the time before. */
@@ -296,10 +301,10 @@ public final class FreshReads {
 
     /**
      * No write waits for a standby or a guest, so it cannot know what it lacks: each read goes behind a marker through the order. So
-     * do the reads that were waiting in the view.
+     * do the reads that were waiting in the view, and those that it holds while it is cut off.
      */
     void roleChanged(Role role) {
-        if (outside != (role.readsBehindMarker() && !local)) {
+        if ((role.servesClients() || role.isInView()) && outside != (role.readsBehindMarker() && !local)) {
             outside = !outside;
             leftView |= outside;
             markerIsUnsent = false;
@@ -359,7 +364,8 @@ public final class FreshReads {
                 continue;
             }
             wait.over = wait.viewId == OUTSIDE ? wait.awaited <= markersBack : leased && writes.isApplied(wait.viewId, wait.awaited);
-            if (wait.over || now - wait.untilNanos > 0) {
+            // Under a lease, the read waits for a write that no other server can have answered long ago.
+            if (wait.over || now - wait.untilNanos > 0 && (!leased || wait.viewId == OUTSIDE)) {
                 looked.set(ended++, wait);
             } else {
                 waiting.add(wait);

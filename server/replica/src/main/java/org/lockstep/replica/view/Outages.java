@@ -17,6 +17,11 @@ public interface Outages {
         return false;
     }
 
+    /** Whether that server was heard from within the failure timeout. */
+    default boolean hears(int serverId) {
+        return true;
+    }
+
     /** Whether committed writes have had to wait long for reads of this server's state since then. */
     default boolean wasCold(long sinceNanos) {
         return false;

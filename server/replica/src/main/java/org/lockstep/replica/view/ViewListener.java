@@ -15,11 +15,11 @@ public interface ViewListener {
     void viewBegan(EnsembleView view);
 
     /**
-     * This member hears less than a majority of the voters (true), or enough again (false). Cut off, it cannot learn what becomes
-     * of its sessions elsewhere, so its clients must go where they can be served.
+     * This server has stopped serving (true), or serves again (false). A member hears less than a majority of the voters, or another
+     * server no longer follows the log closely. Its clients may stay meanwhile, because their requests are still applied once.
      */
     void cutOff(boolean value);
 
-    /** This process has lost its view, or no longer follows one closely enough: no client may stay. */
+    /** This process has lost track of its requests, or will not serve soon: no client may stay. */
     void excluded();
 }

@@ -29,8 +29,6 @@ public final class WriteStall implements Outages {
     private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long COLD_WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** Longer than clients keep trying with the usual session timeouts. */
-    private static final long LAST_RESORT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long NEVER = Long.MIN_VALUE / 2;
 
@@ -42,7 +40,6 @@ public final class WriteStall implements Outages {
     private String announced = "";
     private boolean healthy;
     private boolean cold;
-    private long lastResortAt = NEVER;
     private long coldAt = NEVER;
     private long troubleAt = NEVER;
 
@@ -107,14 +104,6 @@ public final class WriteStall implements Outages {
         return otherVoters().noneMatch(this::isHealthy);
     }
 
-    /**
-     * Whether to stay reachable without serving. If a view change begins while all disks hang, every server excludes
-     * itself. It then cannot hear whether the others have recovered, hence the time limit.
-     */
-    public boolean remainsLastResort() {
-        return nanoTime.getAsLong() - lastResortAt < LAST_RESORT_NANOS && isLastResort();
-    }
-
     private RoleReport coldReport() {
         return new RoleReport(
                 view.role().label(),
@@ -145,11 +134,6 @@ public final class WriteStall implements Outages {
             troubleAt = now;
         }
         boolean recovered = now - lastTroubleAt() >= RECOVERY_NANOS;
-        if (recovered) {
-            lastResortAt = NEVER;
-        } else if (isStalled() && isLastResort()) {
-            lastResortAt = now;
-        }
         if (recovered != healthy) {
             healthy = recovered;
             settings.announce(HEALTHY_KEY, Boolean.toString(healthy));
@@ -184,6 +168,11 @@ public final class WriteStall implements Outages {
             return own;
         }
         return reportedBy(core.standing().feederId());
+    }
+
+    @Override
+    public boolean hears(int serverId) {
+        return current.core().standing().contacts().heard().contains(serverId);
     }
 
     /** Whether that member announces that no write can commit. */

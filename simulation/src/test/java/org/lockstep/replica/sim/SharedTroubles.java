@@ -1,0 +1,234 @@
+package org.lockstep.replica.sim;
+
+import static org.lockstep.replica.sim.SimulationFailure.require;
+import static org.lockstep.replica.sim.World.MILLI;
+import static org.lockstep.replica.sim.World.SECOND;
+
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.replica.sim.SteadyClient.Work;
+
+/**
+ * Troubles that all servers share, alone or with a second fault on top. They stay within ZooKeeper's limits, so no
+ * session may expire, and no running server may lose a client.
+ */
+final class SharedTroubles {
+    private static final long TROUBLE_NANOS = 30 * SECOND;
+
+    enum Trouble {
+        SLOW_DISKS,
+        LOSSY_LINKS,
+        STARVED_CPUS,
+        BLIP_OF_ONE,
+        BLIP_OF_ALL
+    }
+
+    enum SecondFault {
+        NONE,
+        PAUSE,
+        CRASH
+    }
+
+    /** Runs that each aim at one rule. */
+    enum Scenario {
+        BLIP_OF_A_MEMBER,
+        BLIP_OF_AN_OBSERVER,
+        CRASH_ON_SLOW_DISKS,
+        /** The restarted server could join, but that would stop writes for seven fsyncs. */
+        RETURN_ON_SLOW_DISKS,
+        RECONNECTION_ON_SLOW_DISKS,
+        /** The clients of a server that stays cut off must move in time. */
+        LASTING_PARTITION
+    }
+
+    private final Simulation simulation;
+    private final World world;
+    private final List<Machine> machines;
+    private final List<SteadyClient> clients = new ArrayList<>();
+    /** The clients whose server has crashed, or whose connection was broken. */
+    private final List<SteadyClient> excused = new ArrayList<>();
+
+    private SharedTroubles(long number, int voters, int observers, FsyncPolicy policy, PrintStream trace) {
+        simulation = new Simulation(SimConfig.withDefaultTimeouts(number, voters, observers, policy), trace);
+        world = simulation.world();
+        machines = IntStream.rangeClosed(1, voters + observers).mapToObj(simulation::machine).toList();
+    }
+
+    static void runRandom(long number, PrintStream trace) {
+        Trouble trouble = Trouble.values()[(int) (number % Trouble.values().length)];
+        SecondFault second = SecondFault.values()[(int) (number / 5 % SecondFault.values().length)];
+        FsyncPolicy policy = number % 7 == 0 ? FsyncPolicy.WRITE_BARRIER : FsyncPolicy.DURABLE;
+        // An observer confirms sessions through the log, so its clients do leave when that is slow.
+        int observers = number % 2 == 0 && trouble != Trouble.SLOW_DISKS ? 1 : 0;
+        SharedTroubles run = new SharedTroubles(number, number % 11 == 0 ? 5 : 3, observers, policy, trace);
+        run.play(() -> run.suffer(trouble, second));
+    }
+
+    static void run(Scenario scenario, long number) {
+        int observers = scenario == Scenario.BLIP_OF_AN_OBSERVER ? 1 : 0;
+        SharedTroubles run = new SharedTroubles(number, 3, observers, FsyncPolicy.DURABLE, null);
+        run.play(() -> run.follow(scenario, run.machines.get((int) (number % 3))));
+    }
+
+    private void play(Runnable steps) {
+        simulation.runScript(() -> {
+            for (Machine machine : machines) {
+                for (Work work : Work.values()) {
+                    clients.add(new SteadyClient(simulation, machine.serverId(), work));
+                }
+            }
+            pass(10 * SECOND + world.some(6 * SECOND)); // until the lag timeout is short
+            steps.run();
+            machines.forEach(Machine::start);
+            pass(SteadyClient.TIMEOUT_MILLIS * MILLI);
+            require(clients.stream().allMatch(SteadyClient::isConnected), "a client stays out%n%s", simulation);
+            clients.forEach(SteadyClient::leave);
+            simulation.finish();
+            return null;
+        });
+    }
+
+    /** Nobody may be disconnected meanwhile. */
+    private void pass(long nanos) {
+        for (long end = world.now() + nanos; world.now() < end; ) {
+            world.runUntil(Math.min(end, world.now() + 100 * MILLI));
+            for (SteadyClient client : clients) {
+                require(
+                        client.disconnections() == 0 || excused.contains(client),
+                        "a client that %s is disconnected at %d ms, and tries server %d next%n%s",
+                        client.work(),
+                        world.now() / MILLI,
+                        client.serverId(),
+                        simulation);
+            }
+        }
+    }
+
+    private long between(long fromMillis, long toMillis) {
+        return world.random().nextLong(fromMillis, toMillis) * MILLI;
+    }
+
+    private Machine anyMachine() {
+        return machines.get(world.random().nextInt(machines.size()));
+    }
+
+    private void suffer(Trouble trouble, SecondFault second) {
+        Machine victim = anyMachine();
+        world.after(between(0, 10_000), () -> {
+            switch (second) {
+                case NONE -> {}
+                case PAUSE -> victim.standStill(between(100, 900));
+                case CRASH -> crash(victim);
+            }
+        });
+        switch (trouble) {
+            case SLOW_DISKS -> slowDisks(between(100, 3000), () -> pass(TROUBLE_NANOS));
+            case LOSSY_LINKS -> {
+                simulation.network().setLinkFault(Network.ALL_SERVERS, LinkFault.losingOneIn(20, world));
+                pass(TROUBLE_NANOS);
+                simulation.network().setLinkFault(0, null);
+            }
+            case STARVED_CPUS -> {
+                machines.forEach(machine -> world.after(between(0, 100), () -> throttle(machine, world.now() + TROUBLE_NANOS)));
+                pass(TROUBLE_NANOS);
+            }
+            case BLIP_OF_ONE -> blips(List.of(anyMachine()));
+            case BLIP_OF_ALL -> blips(machines);
+        }
+    }
+
+    private void follow(Scenario scenario, Machine victim) {
+        switch (scenario) {
+            case BLIP_OF_A_MEMBER -> blip(List.of(victim), 6 * SECOND);
+            case BLIP_OF_AN_OBSERVER -> blip(List.of(machines.get(3)), 4 * SECOND);
+            case CRASH_ON_SLOW_DISKS -> slowDisks(5500 * MILLI, () -> crashOnSlowDisks(victim));
+            case RETURN_ON_SLOW_DISKS -> returnOnSlowDisks(victim);
+            case RECONNECTION_ON_SLOW_DISKS -> slowDisks(5 * SECOND, this::reconnectOnSlowDisks);
+            case LASTING_PARTITION -> partition(victim);
+        }
+    }
+
+    private void crash(Machine victim) {
+        clients.stream().filter(client -> client.serverId() == victim.serverId()).forEach(excused::add);
+        victim.kill(false);
+    }
+
+    private void slowDisks(long fsyncNanos, Runnable meanwhile) {
+        machines.forEach(machine -> machine.setFsyncNanos(fsyncNanos + world.some(fsyncNanos / 50)));
+        meanwhile.run();
+        machines.forEach(machine -> machine.setFsyncNanos(0));
+    }
+
+    /** As a CPU quota does. */
+    private void throttle(Machine machine, long end) {
+        if (world.now() < end) {
+            machine.standStill(world.oneIn(10) ? 194 * MILLI : 94 * MILLI);
+            long runsAt = machine.isUp() ? machine.process().standsStillUntil() : world.now() + 100 * MILLI;
+            world.at(runsAt + 6 * MILLI, () -> throttle(machine, end));
+        }
+    }
+
+    private void blips(List<Machine> victims) {
+        for (int i = 0; i < 3; i++) {
+            blip(victims, between(1500, 5000));
+            pass(between(5000, 8000));
+        }
+    }
+
+    private void blip(List<Machine> victims, long nanos) {
+        victims.forEach(machine -> simulation.network().isolate(machine.serverId()));
+        pass(nanos);
+        simulation.network().heal();
+    }
+
+    private void crashOnSlowDisks(Machine victim) {
+        pass(between(1000, 10_000));
+        crash(victim);
+        WriteProbe probe = new WriteProbe(simulation);
+        probe.requireWrites(6 * 5600 * MILLI + 3 * SECOND, SECOND);
+        probe.stop();
+        pass(20 * SECOND);
+        for (SteadyClient client : clients) {
+            boolean staysQuick = client.work() == Work.READS && !excused.contains(client);
+            require(!staysQuick || client.longestWaitNanos() < SECOND, "a read waits for the view change");
+        }
+    }
+
+    private void returnOnSlowDisks(Machine victim) {
+        crash(victim);
+        pass(2 * SECOND);
+        slowDisks(SECOND, () -> {
+            WriteProbe probe = new WriteProbe(simulation);
+            pass(2 * SECOND);
+            victim.start();
+            probe.requireWrites(3 * SECOND, TROUBLE_NANOS);
+            probe.stop();
+        });
+    }
+
+    private void reconnectOnSlowDisks() {
+        pass(between(6000, 12_000));
+        excused.addAll(clients);
+        for (int i = 0; i < 3; i++) {
+            clients.forEach(SteadyClient::hangUp);
+            pass(1500 * MILLI);
+            require(clients.stream().allMatch(SteadyClient::isConnected), "a client cannot reconnect%n%s", simulation);
+        }
+        pass(TROUBLE_NANOS);
+    }
+
+    private void partition(Machine victim) {
+        List<SteadyClient> stranded = clients.stream().filter(client -> client.serverId() == victim.serverId()).toList();
+        excused.addAll(stranded);
+        simulation.network().isolate(victim.serverId());
+        pass(SteadyClient.TIMEOUT_MILLIS * MILLI / 2 + SECOND);
+        require(
+                stranded.stream().allMatch(client -> client.isConnected() && client.serverId() != victim.serverId()),
+                "a client stays with a server that is cut off");
+        pass(SteadyClient.TIMEOUT_MILLIS * MILLI);
+        simulation.network().heal();
+    }
+}

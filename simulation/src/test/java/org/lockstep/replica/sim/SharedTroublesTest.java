@@ -1,0 +1,76 @@
+package org.lockstep.replica.sim;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.lockstep.replica.sim.ScriptedFault.edit;
+
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.lockstep.ensemble.core.member.PlantedBug;
+import org.lockstep.ensemble.sim.SourceEdit;
+import org.lockstep.replica.sim.SharedTroubles.Scenario;
+
+/** See {@link SharedTroubles}. */
+@Tag("slow")
+class SharedTroublesTest {
+    private static final String DISCONNECTED = "is disconnected";
+
+    enum Fault {
+        CUT_OFF_SERVER_CLOSES_AT_ONCE(
+                Scenario.BLIP_OF_AN_OBSERVER,
+                DISCONNECTED,
+                edit("frontend/session/Sessions", ">= options.get().syncLimitMillis()", ">= 0")),
+        CUT_OFF_SERVER_HOLDS_FOR_EVER(
+                Scenario.LASTING_PARTITION,
+                "stays with a server",
+                edit("frontend/session/Sessions", "holdClients(now);", "")),
+        PINGS_WAIT_FOR_WRITES(
+                Scenario.CRASH_ON_SLOW_DISKS, DISCONNECTED, edit("frontend/Pipeline", "waitingPings.tick();", "")),
+        EVERY_SLOW_MEMBER_LEAVES(
+                Scenario.CRASH_ON_SLOW_DISKS,
+                "no write completes",
+                List.of(PlantedBug.edit("context/DiskPace", "isOvertaken && stall.nanos() > Math.max(context.options.slowTimeoutNanos(), usualLimit)", "stall.nanos() > context.options.slowTimeoutNanos()"))),
+        ADMITS_AT_ANY_PRICE(
+                Scenario.RETURN_ON_SLOW_DISKS,
+                "no write completes",
+                List.of(PlantedBug.edit("election/Succession", "!context.diskPace.isViewChangeCostly()", "true"))),
+        HANDSHAKE_WAITS_FOR_THE_DISK(
+                Scenario.RECONNECTION_ON_SLOW_DISKS,
+                "cannot reconnect",
+                edit("frontend/session/Sessions", "earlyAnswers.tick();", ""));
+
+        private final ScriptedFault planted;
+
+        Fault(Scenario scenario, String violation, List<SourceEdit> edits) {
+            planted = new ScriptedFault(SharedTroubles.class, scenario, violation, edits);
+        }
+    }
+
+    /** Every trouble with every second fault. */
+    static LongStream numbers() {
+        return LongStream.rangeClosed(1, 15);
+    }
+
+    @ParameterizedTest
+    @MethodSource("numbers")
+    void nobodyIsDisconnected(long number) {
+        assertDoesNotThrow(() -> SharedTroubles.runRandom(number, null));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void eachScenarioPasses(Scenario scenario) {
+        LongStream.rangeClosed(1, 2)
+                .forEach(seed -> assertDoesNotThrow(() -> SharedTroubles.run(scenario, seed), "seed " + seed));
+    }
+
+    @Tag("planted")
+    @ParameterizedTest
+    @EnumSource
+    void theSimulatorFinds(Fault fault) throws Exception {
+        fault.planted.assertDetected();
+    }
+}
