@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.bench.fleet.FleetFault;
 import org.lockstep.bench.illness.Illness;
+import org.lockstep.bench.incident.Incident;
 import org.lockstep.bench.report.ColumnTopic;
 import org.lockstep.bench.report.ReportTopic;
 import org.lockstep.bench.servers.Column;
@@ -38,7 +39,7 @@ final class ColumnArguments {
     @Option(
             names = "--rows",
             paramLabel = "NAME[,...]",
-            description = "Measure only these rows of illnesses, fleets or pods.")
+            description = "Measure only these rows of illnesses, incidents, fleets or pods.")
     private @Nullable String rows;
 
     @Option(
@@ -94,13 +95,15 @@ final class ColumnArguments {
                 lines.add("The topic pods has these phases:");
             }
             if (phase == Phase.CALM) {
-                lines.add("The topics illnesses and fleets have these phases:");
+                lines.add("The topics illnesses, incidents and fleets have these phases:");
             }
             String setting = phase.word() + "=" + Math.round(phase.defaultSeconds());
             lines.add(String.format(Locale.ROOT, "  %-19s %s", setting, phase.description()));
         }
         lines.add("--only illnesses needs root, gcc and iptables. --turns selects ZooKeeper's columns. Its rows:");
         lines.addAll(Choice.help(List.of(Illness.values()), Illness::description));
+        lines.add("--only incidents needs the same. Its rows:");
+        lines.addAll(Choice.help(List.of(Incident.values()), Incident::description));
         lines.add("The rows of --only fleets:");
         lines.addAll(Choice.help(List.of(FleetFault.values()), FleetFault::description));
         lines.add("The rows of --only pods:");
@@ -124,6 +127,9 @@ final class ColumnArguments {
         if (topics.contains(ReportTopic.ILLNESSES.word())) {
             known.addAll(List.of(Illness.values()));
         }
+        if (topics.contains(ReportTopic.INCIDENTS.word())) {
+            known.addAll(List.of(Incident.values()));
+        }
         if (topics.contains(ColumnTopic.FLEETS.word())) {
             known.addAll(List.of(FleetFault.values()));
         }
@@ -132,7 +138,7 @@ final class ColumnArguments {
         }
         if (rows != null && (isReport || known.isEmpty())) {
             throw new UsageException(
-                    "--rows needs --only illnesses, fleets or pods, and cannot be combined with --report");
+                    "--rows needs --only illnesses, incidents, fleets or pods, and cannot be combined with --report");
         }
         for (String row : rowNames()) {
             Choice.parse("--rows", known.toArray(Choice[]::new), row);

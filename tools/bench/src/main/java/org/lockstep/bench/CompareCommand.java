@@ -79,7 +79,7 @@ final class CompareCommand implements BenchCommand {
             names = "--report",
             paramLabel = "DIR",
             description = "Measure the tables of DIR/performance.md, rewrite them, and copy their headline results to"
-                    + " DIR/../README.md. Takes about three hours.")
+                    + " DIR/../README.md. Takes about 3.5 hours.")
     private @Nullable Path report;
 
     @Option(names = "--servers", paramLabel = "N", description = "Servers per side: 1, or 3 to 9 (default: 1).")

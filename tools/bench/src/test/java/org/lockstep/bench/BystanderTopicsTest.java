@@ -26,6 +26,15 @@ class BystanderTopicsTest {
         assertTrue(views > 0 || cell(table, "`large-packets`", "Failed requests") > 0, table);
     }
 
+    /** No write can commit while all links are cut. */
+    @Test
+    void blipStopsWritesButDisconnectsNobody() throws Exception {
+        String table = run("--only incidents --rows short-blip-all --phases calm=0.2,incident=2");
+
+        assertTrue(cell(table, "`short-blip-all`", "Longest write (ms)") >= 500, table);
+        assertEquals(0, cell(table, "`short-blip-all`", "Disconnections"), table);
+    }
+
     @Test
     @Tag("release")
     void movedWatchesFireAndAbandonedSessionsExpire() throws Exception {
@@ -48,6 +57,6 @@ class BystanderTopicsTest {
                 .orElseThrow(() -> new AssertionError("no row " + title + " in:\n" + table));
         String header =
                 table.lines().filter(line -> line.startsWith("|")).findFirst().orElseThrow();
-        return Double.parseDouble(cells.get(Table.cells(header).indexOf(column)));
+        return Double.parseDouble(cells.get(Table.cells(header).indexOf(column)).replace(",", ""));
     }
 }

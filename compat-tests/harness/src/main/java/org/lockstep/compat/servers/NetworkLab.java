@@ -132,6 +132,13 @@ public final class NetworkLab implements AutoCloseable {
         drop(host, "-m statistic --mode random --probability " + share);
     }
 
+    /** Drops this share of the packets on every link between peers. Needs {@code iptables}. */
+    public void dropRandomPacketsEverywhere(double share) throws IOException {
+        for (int receiver = 0; receiver < hosts; receiver++) {
+            dropAt(receiver, "-m statistic --mode random --probability " + share);
+        }
+    }
+
     /** Drops the larger packets between a host and its peers, as a wrong MTU does. Needs {@code iptables}. */
     public void dropPacketsAbove(int host, int bytes) throws IOException {
         drop(host, "-m length ! --length 0:" + bytes);
@@ -147,10 +154,14 @@ public final class NetworkLab implements AutoCloseable {
     /** The receivers drop the packets, because a sender's firewall would report the loss to TCP. */
     private void drop(int host, String match) throws IOException {
         for (int receiver = 0; receiver < hosts; receiver++) {
-            in(receiver, "link", "set", "eth-p", "gso_max_segs", "1"); // or several packets would travel as one
             String source = receiver == host ? "" : "-s " + peerAddress(host) + " ";
-            run(commandPrefix(receiver), "iptables -w -A INPUT -i eth-p " + source + match + " -j DROP");
+            dropAt(receiver, source + match);
         }
+    }
+
+    private void dropAt(int receiver, String match) throws IOException {
+        in(receiver, "link", "set", "eth-p", "gso_max_segs", "1"); // or several packets would travel as one
+        run(commandPrefix(receiver), "iptables -w -A INPUT -i eth-p " + match + " -j DROP");
     }
 
     private static void run(List<String> prefix, String command) throws IOException {

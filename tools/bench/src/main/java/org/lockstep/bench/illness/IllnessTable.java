@@ -6,6 +6,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.client.Experience;
 import org.lockstep.bench.results.Table;
 import org.lockstep.bench.results.TableStyle;
+import org.lockstep.bench.results.Tables;
 import org.lockstep.bench.runner.Contender;
 import org.lockstep.bench.runner.Runner;
 
@@ -35,23 +36,13 @@ public final class IllnessTable {
         header.addAll(List.of(LONGEST, FAILED, LOST, VIEWS));
         Table table = new Table(TableStyle.PAGE, "", header);
         for (Illness illness : runner.options().scenarios().columns().selected(Illness.values())) {
-            List<String> row = new ArrayList<>(cells(runner, label(illness, P99)));
+            List<String> row = new ArrayList<>(Tables.cells(runner.columns(), label(illness, P99)));
             for (String result : List.of(LONGEST, FAILED, LOST, VIEWS)) {
-                row.add(String.join(" / ", cells(runner, label(illness, result))));
+                row.add(String.join(" / ", Tables.cells(runner.columns(), label(illness, result))));
             }
             table.add(illness.title() + " (ms)", row);
         }
         return table.markdown();
-    }
-
-    private static List<String> cells(Runner runner, String label) {
-        return runner.columns().values().stream()
-                .map(board -> board.rows().stream()
-                        .filter(score -> score.label().equals(label))
-                        .map(score -> TableStyle.PAGE.cell(score, false))
-                        .findFirst()
-                        .orElse(TableStyle.PAGE.none()))
-                .toList();
     }
 
     private static String label(Illness illness, String result) {

@@ -58,13 +58,14 @@ public record Report(
                     ReportTopic.FAR_STANDBY,
                     ColumnTopic.FLEETS,
                     ReportTopic.ILLNESSES,
+                    ReportTopic.INCIDENTS,
                     ColumnTopic.PODS)
             .map(Choice::word)
             .toList();
 
     /** The topics whose columns {@code --sides} chooses. They print the same table without {@code --report}. */
     public static final List<String> WITH_COLUMNS = Stream.<Choice>concat(
-                    Stream.of(ColumnTopic.values()), Stream.of(ReportTopic.ILLNESSES, ReportTopic.FAR_STANDBY))
+                    Stream.of(ColumnTopic.values()), Stream.of(ReportTopic.ILLNESSES, ReportTopic.INCIDENTS, ReportTopic.FAR_STANDBY))
             .map(Choice::word)
             .toList();
 
@@ -116,7 +117,7 @@ public record Report(
     private boolean measure(String name) throws IOException {
         int index = ColumnTopic.words().indexOf(name);
         boolean needsRoot =
-                index >= 0 ? ColumnTopic.values()[index].needsRoot() : name.equals(ReportTopic.ILLNESSES.word());
+                index >= 0 ? ColumnTopic.values()[index].needsRoot() : ReportTopic.values()[ReportTopic.words().indexOf(name)].needsRoot();
         if (needsRoot && !CloudVolumes.isRoot()) {
             progress.println("zkBench: skipped " + name + ": its volumes, namespaces or cgroups need root");
             return true;

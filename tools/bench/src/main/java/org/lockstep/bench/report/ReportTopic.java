@@ -17,6 +17,8 @@ import org.lockstep.bench.greedy.Greedy;
 import org.lockstep.bench.greedy.GreedyTable;
 import org.lockstep.bench.illness.IllnessTable;
 import org.lockstep.bench.illness.Illnesses;
+import org.lockstep.bench.incident.IncidentTable;
+import org.lockstep.bench.incident.Incidents;
 import org.lockstep.bench.results.Score;
 import org.lockstep.bench.results.TableStyle;
 import org.lockstep.bench.results.Tables;
@@ -44,6 +46,7 @@ public enum ReportTopic implements Choice {
     FSYNC_POLICIES,
     FAULTS,
     ILLNESSES,
+    INCIDENTS,
     REGIONS,
     FAR_STANDBY,
     STANDBYS,
@@ -74,6 +77,10 @@ public enum ReportTopic implements Choice {
                 .toList();
     }
 
+    boolean needsRoot() {
+        return this == ILLNESSES || this == INCIDENTS;
+    }
+
     void measure(Runner runner) throws IOException {
         ComparisonOptions options = runner.options();
         Runner ensembles = runner.with(options.withServers(ENSEMBLE_SIZE));
@@ -89,6 +96,7 @@ public enum ReportTopic implements Choice {
             }
             case SICK_SERVER -> Availability.run(runner.with(forSickServer(options)));
             case ILLNESSES -> Illnesses.run(runner);
+            case INCIDENTS -> Incidents.run(runner);
             case FAR_STANDBY -> Availability.runFarStandby(runner);
             case SIZES -> Sizes.run(runner.with(options.withOnly(MANY_CLIENTS)));
             case GROWTH -> new Growth(runner).run();
@@ -111,6 +119,7 @@ public enum ReportTopic implements Choice {
         return switch (this) {
             case GREEDY -> GreedyTable.of(GREEDY_KINDS, rows);
             case ILLNESSES -> IllnessTable.of(runner);
+            case INCIDENTS -> IncidentTable.of(runner);
             case FSYNC_POLICIES, FAR_STANDBY -> Tables.columns(TableStyle.PAGE, runner.columns());
             case FAULTS, REGIONS, STANDBYS -> Availability.tables(rows);
             case SICK_SERVER -> Tables.byRole(rows);
@@ -133,11 +142,8 @@ public enum ReportTopic implements Choice {
             case ONE_SERVER, SIZES, IO_THREADS, TLS -> Conditions.rounds(options, warmup);
             case THREE_SERVERS, FAULTS, REGIONS, STANDBYS, FSYNC_POLICIES ->
                 Conditions.rounds(options, warmup * Runner.ENSEMBLE_WARMUP_FACTOR);
-            case ILLNESSES ->
-                Stream.of(Phase.CALM, Phase.ILL, Phase.APACHE_ILL)
-                        .map(phase -> phase.word() + " "
-                                + seconds(options.scenarios().columns().seconds(phase)))
-                        .collect(Collectors.joining(", ", "Phases in seconds: ", "."));
+            case ILLNESSES -> phases(options, Phase.CALM, Phase.ILL, Phase.APACHE_ILL);
+            case INCIDENTS -> phases(options, Phase.CALM, Phase.INCIDENT);
             case FAR_STANDBY ->
                 "Each region: %s s. Warm-up: %s s."
                         .formatted(seconds(options.seconds()), seconds(warmup * Runner.ENSEMBLE_WARMUP_FACTOR));
@@ -156,6 +162,12 @@ public enum ReportTopic implements Choice {
         };
         int heap = this == GROWTH ? Growth.HEAP_MEGABYTES : options.heapMegabytes();
         return timing + " " + Conditions.heap(heap);
+    }
+
+    private static String phases(ComparisonOptions options, Phase... phases) {
+        return Stream.of(phases)
+                .map(phase -> phase.word() + " " + seconds(options.scenarios().columns().seconds(phase)))
+                .collect(Collectors.joining(", ", "Phases in seconds: ", "."));
     }
 
     private static ComparisonOptions forSickServer(ComparisonOptions options) {

@@ -48,6 +48,17 @@ public final class Tables {
         return table.markdown();
     }
 
+    /** The candidate's cell with this label from each scoreboard. */
+    public static List<String> cells(Map<String, Scoreboard> boards, String label) {
+        return boards.values().stream()
+                .map(board -> board.rows().stream()
+                        .filter(score -> score.label().equals(label))
+                        .map(score -> PAGE.cell(score, false))
+                        .findFirst()
+                        .orElse(PAGE.none()))
+                .toList();
+    }
+
     /** One table of the results that depend on the sick server's role, with a column per role, and one of the rest. */
     public static String byRole(List<Score> rows) {
         List<String> columns = new ArrayList<>();

@@ -13,7 +13,7 @@ import org.lockstep.bench.support.Choice;
  * The options of the topics that have a {@link Column} for each side.
  *
  * @param columns empty for each topic's own
- * @param rows the names of the illnesses and fleet faults to measure; empty for all
+ * @param rows the names of the illnesses, incidents and fleet faults to measure; empty for all
  * @param phaseSeconds the lengths that differ from the default
  * @param znodes the size of the churning tree, and of the tree beside the queue
  * @param largeZnodes the size of the tree in the topic for large trees

@@ -34,10 +34,11 @@ public enum Phase implements Choice {
     POD_RUN_IN(300, "unmeasured saturated load"),
     POD_SOAK(600, "more of that load, only with a memory limit"),
     POD_SATURATED(30, "saturated load"),
-    CALM(15, "unmeasured load at 200 requests a second before the fault"),
+    CALM(15, "unmeasured load before the fault, at 200 requests a second except in incidents"),
     ILL(120, "that load, from the onset of Lockstep's illness (illnesses)"),
     APACHE_ILL(120, "the same for ZooKeeper"),
-    FROZEN(45, "that load beside frozen watchers, whose sessions expire after 40 s (fleets)");
+    FROZEN(45, "that load beside frozen watchers, whose sessions expire after 40 s (fleets)"),
+    INCIDENT(60, "the trouble that all servers share, or the time in which blips repeat (incidents)");
 
     private final double defaultSeconds;
     private final String description;
