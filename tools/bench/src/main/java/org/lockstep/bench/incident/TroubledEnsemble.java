@@ -25,6 +25,8 @@ import org.lockstep.compat.servers.ServerProcess;
 @NullMarked
 final class TroubledEnsemble {
     private static final int SERVERS = 3;
+    /** Answering the health check can stall a new server, which would add a fault at the onset. */
+    private static final int SETTLE_MILLIS = 1000;
     /** The pause or the kill comes while the first slow fsyncs are still running. */
     private static final int SECOND_FAULT_MILLIS = 1500;
 
@@ -65,6 +67,7 @@ final class TroubledEnsemble {
                 .filter(server -> server != victim || incident.kind() != Kind.KILL)
                 .boxed()
                 .toList();
+        Sleep.millis(SETTLE_MILLIS);
         service.log("%s: begins at %tT; the victim is server %d", incident.word(), System.currentTimeMillis(), victim + 1);
         long endNanos = System.nanoTime() + (long) (seconds * 1e9);
         clients.reset();
