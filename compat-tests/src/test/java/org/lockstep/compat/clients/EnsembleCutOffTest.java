@@ -13,9 +13,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +43,7 @@ class EnsembleCutOffTest {
 
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, options -> {
+        options.set("syncLimit", "20");
         if (options.serverId() == READ_ONLY_SERVER + 1) {
             options.set("readonlymode.enabled", "true");
         } else if (options.serverId() == PLAIN_SERVER + 1 && EnsembleExtension.KIND == Kind.LOCKSTEP) {
@@ -72,6 +75,31 @@ class EnsembleCutOffTest {
         assertEquals(id, zk.getSessionId());
         assertNotNull(zk.exists("/waiting", false));
         assertTrue(!states.contains(KeeperState.Expired), states.toString());
+    }
+
+    /** The pause is longer than the failure timeout, and shorter than {@code syncLimit}. */
+    @Test
+    void itKeepsItsClientsAndTheirRequestsThroughABlip() throws Exception {
+        assumeTrue(EnsembleExtension.KIND == Kind.LOCKSTEP, "Apache ZooKeeper reports nothing before syncLimit");
+        List<KeeperState> states = new CopyOnWriteArrayList<>();
+        ZooKeeper zk = ENSEMBLE.closeLater(new ZooKeeper(ENSEMBLE.server(PLAIN_SERVER).connectString(),
+                EnsembleExtension.SESSION_TIMEOUT_MILLIS, event -> states.add(event.getState())));
+        zk.create("/blip", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        CompletableFuture<EventType> watch = new CompletableFuture<>();
+        zk.exists("/blip", event -> watch.complete(event.getType()));
+        CompletableFuture<Integer> version = new CompletableFuture<>();
+        ENSEMBLE.server(0).freeze();
+        ENSEMBLE.server(1).freeze();
+        try {
+            zk.setData("/blip", null, -1, (code, path, context, stat) -> version.complete(stat == null ? code : stat.getVersion()), null);
+            Await.until("refusals", () -> ENSEMBLE.wordIfAny(PLAIN_SERVER, "srvr").startsWith(NOT_SERVING));
+        } finally {
+            ENSEMBLE.server(0).thaw();
+            ENSEMBLE.server(1).thaw();
+        }
+        assertEquals(1, version.get());
+        assertEquals(EventType.NodeDataChanged, watch.get());
+        assertEquals(List.of(KeeperState.SyncConnected), states);
     }
 
     /** A blank disk has no vote, so the two running servers are no majority either. */

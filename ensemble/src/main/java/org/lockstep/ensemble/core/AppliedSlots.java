@@ -75,7 +75,10 @@ public record AppliedSlots(long viewId, Trim last, boolean endsView, boolean may
         }
         int ranks = Math.max(last.ranks(), other.last.ranks());
         return new AppliedSlots(
-                viewId, Trim.max(List.of(padded(ranks), other.padded(ranks))), endsView || other.endsView, mayHaveSkipped || other.mayHaveSkipped);
+                viewId,
+                Trim.max(List.of(padded(ranks), other.padded(ranks))),
+                endsView || other.endsView,
+                mayHaveSkipped || other.mayHaveSkipped);
     }
 
     public AppliedSlots withEndsView(boolean value) {

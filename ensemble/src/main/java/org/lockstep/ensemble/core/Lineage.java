@@ -55,8 +55,11 @@ public record Lineage(List<History> histories) {
                 return false;
             }
             // A restore that follows the next view has applied that view's trim.
-            boolean isInDoubt = state.viewId() == after.viewId() && firstViewId > state.viewId() + 2 && state.mayHaveSkippedSlotOf(trim);
-            return isInDoubt || !state.last().equals(new AppliedSlots(state.viewId(), trim, true).last()) && hasEndedEarlier;
+            boolean isInDoubt = state.viewId() == after.viewId()
+                    && firstViewId > state.viewId() + 2
+                    && state.mayHaveSkippedSlotOf(trim);
+            return isInDoubt
+                    || !state.last().equals(new AppliedSlots(state.viewId(), trim, true).last()) && hasEndedEarlier;
         }
     }
 

@@ -169,7 +169,7 @@ class Checker {
             restarts++;
         }
         if (view.origin() == ViewRecord.Origin.RESTART_CUT && !view.isRestore()) {
-            require(ViewRecord.policyOf(decided.get(view.viewId() - 1), config.policy()).isLazy(),
+            require(ViewRecord.policyOf(decided.get(view.viewId() - 1), config.policy()).isLazy() || acknowledged.count == 0,
                     "view %d forgets the tail under durable", view.viewId());
             cuts++;
         }

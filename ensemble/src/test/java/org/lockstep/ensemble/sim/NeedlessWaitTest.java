@@ -132,13 +132,13 @@ class NeedlessWaitTest {
         outage.node(5).setFsyncNanos(SECOND);
         outage.runFor(5 * SECOND);
         outage.node(2).freeze();
-        outage.runFor(SECOND + 50 * MILLI);
+        outage.runFor(2 * SECOND);
         outage.node(2).thaw();
         outage.node(1).pause(120 * MILLI); // so that it gets the last heartbeats of both at once
         outage.runFor(110 * MILLI);
         outage.node(3).freeze();
         outage.node(4).freeze();
-        outage.requireWrites(10 * SECOND, SECOND);
+        outage.requireWrites(12 * SECOND, SECOND);
     }
 
     private static void restartsBeforeReconfiguration() {

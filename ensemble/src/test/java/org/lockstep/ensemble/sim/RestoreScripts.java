@@ -122,7 +122,9 @@ final class RestoreScripts {
         run.kill(3);
         copies.restore(run);
         run.start(3);
-        run.await("outcome of the restore", () -> run.simulation.asksForRecovery() || run.node(3).view() != null);
+        run.await(
+                "outcome of the restore",
+                () -> run.simulation.asksForRecovery() || run.node(3).view() != null);
     }
 
     private static void restoreSkippedSlot(ScriptedRun run, Consumer<History> checkpoint) {

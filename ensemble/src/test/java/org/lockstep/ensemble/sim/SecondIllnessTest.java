@@ -20,6 +20,9 @@ class SecondIllnessTest {
     /** Each of the two may leave, return once, and leave again. */
     private static final int VIEW_CHANGES_MAX = 6;
 
+    /** While the other one is lossy too, only the penalty keeps a server out. It doubles, so each can return six times. */
+    private static final int VIEW_CHANGES_BY_THE_RULES = 2 * (1 + 2 * 6);
+
     private static Outage withSickStandby3() {
         Outage outage = Outage.withManyClients(1, 3);
         outage.sickness.spoilLinks(3, LinkQuality.LOSSY, Long.MAX_VALUE);
@@ -62,7 +65,7 @@ class SecondIllnessTest {
     void twoLossyVotersOfFiveBothLeave() {
         LongStream.rangeClosed(1, SEEDS)
                 .parallel()
-                .forEach(seed -> assertDoesNotThrow(() -> losePacketsAtTwo(seed), "seed " + seed));
+                .forEach(seed -> assertDoesNotThrow(() -> losePacketsAtTwo(seed, VIEW_CHANGES_MAX), "seed " + seed));
     }
 
     /** Neither is worse than the other, and the view cannot do without both until the standby has returned. */
@@ -77,17 +80,21 @@ class SecondIllnessTest {
         Outage outage = Outage.withManyClients(seed, 5);
         outage.sickness.stutter(1, 300 * MILLI, 3 * SECOND, outage.simulation.now() + 4 * SECOND);
         outage.runUntil(() -> outage.node(2).standbys().get(1) == StandbyReason.RELAPSED);
-        losePackets(outage, List.of(3, 5));
+        losePackets(outage, List.of(3, 5), VIEW_CHANGES_MAX);
     }
 
     static void losePacketsAtTwo(long seed) {
+        losePacketsAtTwo(seed, VIEW_CHANGES_BY_THE_RULES);
+    }
+
+    private static void losePacketsAtTwo(long seed, int changesMax) {
         List<Integer> sick =
                 List.of(1 + Math.floorMod(seed, 5), 1 + Math.floorMod(seed + 1 + Math.floorMod(seed / 5, 4), 5));
-        losePackets(Outage.withManyClients(seed, 5), sick);
+        losePackets(Outage.withManyClients(seed, 5), sick, changesMax);
     }
 
     /** All five share a busy host, so each also pauses now and then. */
-    private static void losePackets(Outage outage, List<Integer> sick) {
+    private static void losePackets(Outage outage, List<Integer> sick, int changesMax) {
         IntStream.rangeClosed(1, 5).forEach(id -> outage.sickness.hiccup(id, 40 * MILLI, 700 * MILLI, Long.MAX_VALUE));
         outage.runFor(10 * SECOND);
         long before = outage.views();
@@ -95,7 +102,7 @@ class SecondIllnessTest {
         outage.runFor(50 * SECOND);
         long changes = outage.views() - before;
         Checker.require(
-                changes <= VIEW_CHANGES_MAX && outage.members().stream().noneMatch(sick::contains),
+                changes <= changesMax && outage.members().stream().noneMatch(sick::contains),
                 "servers %s are lossy, and after %d view changes the members are %s",
                 sick,
                 changes,

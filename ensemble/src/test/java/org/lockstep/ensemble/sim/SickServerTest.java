@@ -177,7 +177,7 @@ class SickServerTest {
             List.of(1, 2).forEach(id -> outage.simulation.network().breakLink(3, id));
             outage.runFor(3 * SECOND);
         }
-        if (outage.views() > 8) {
+        if (outage.views() > 6) {
             throw new SimulationFailure("there were " + outage.views() + " views");
         }
     }

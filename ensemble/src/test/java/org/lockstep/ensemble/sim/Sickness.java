@@ -42,7 +42,8 @@ final class Sickness {
             switch (kind) {
                 case 0 -> {
                     node.setFsyncNanos(fsyncNanos);
-                    simulation.at(end, () -> node.setFsyncNanos(config.machines().flushNanos()));
+                    simulation.at(
+                            end, () -> node.setFsyncNanos(config.machines().flushNanos()));
                 }
                 case 1 -> spoilLinks(serverId, new LinkQuality(5, 0, false), end);
                 case 2 -> stutter(serverId, millis(80, 100), 6 * SimConfig.MILLI, end);

@@ -60,7 +60,9 @@ final class WaitingPings {
         Request first = requireNonNull(connection.queue.first());
         long waitedNanos = clock.nanos() - first.receivedNanos();
         long timeoutNanos = MILLISECONDS.toNanos(connection.session().timeoutMillis());
-        if (waitedNanos > timeoutNanos || ReplayStage.isSetWatches(first) || !first.isSubmitted() && first.awaited == null) {
+        if (waitedNanos > timeoutNanos
+                || ReplayStage.isSetWatches(first)
+                || !first.isSubmitted() && first.awaited == null) {
             return false;
         }
         if (waitedNanos < timeoutNanos / SLOW_DIVISOR || connection.isBackedUp()) {

@@ -373,7 +373,9 @@ final class ServerMembership {
             core.handle(new Input.Adopt(newest));
         }
         guard = null;
-        if (found.decided() == null && found.applied().position().equals(Position.START) && configured.bootstrapWaitMillis() > 0) {
+        if (found.decided() == null
+                && found.applied().position().equals(Position.START)
+                && configured.bootstrapWaitMillis() > 0) {
             guard = new FoundingGuard(configured, files, joined);
             guard.prepare(core, trusted);
         }

@@ -106,9 +106,9 @@ final class CheckedOrder implements InvocationHandler {
                 && zxid > replica.state().highestVisibleZxid(sessionId);
     }
 
-    /** So does one whose watches are refused again and again, but only in answer to a handshake, so that its client knows. */
+    /** So does one whose watches or Keeper requests are refused again and again, but only in answer to a handshake, so that its client knows. */
     private boolean isTurnedAway(long sessionId) {
-        return simulation.clients().stream().anyMatch(client -> client.sessionId() == sessionId && client.mayBeRefusedWatches()
+        return simulation.clients().stream().anyMatch(client -> client.sessionId() == sessionId && (client.mayBeRefusedWatches() || simulation.config().hasKeeperRequests())
                 && client.awaitsHandshakeAt(machine.serverId()));
     }
 

@@ -38,6 +38,7 @@ final class LastingFaults {
     private final World world;
     private final Timeouts timeouts;
     private boolean isInflicted;
+    private boolean hitsViewChange;
 
     LastingFaults(long number, PrintStream trace) {
         random = new SplittableRandom(number * 0x9E3779B97F4A7C15L + 11);
@@ -160,7 +161,8 @@ final class LastingFaults {
             long lagNanos = timeouts.lag().timeoutNanos() == LagOptions.MEASURED
                     ? Math.min(timeouts.failureNanos(), 5 * neededFsyncNanos)
                     : timeouts.lag().timeoutNanos();
-            noticeNanos += timeouts.lag().isEnabled() ? 4 * lagNanos : timeouts.slowNanos();
+            // A member that is installing a view gets the slow timeout.
+            noticeNanos += timeouts.lag().isEnabled() && !hitsViewChange ? 4 * lagNanos : timeouts.slowNanos();
         }
         return noticeNanos + FSYNCS_PER_GAP * neededFsyncNanos + ROUND_TRIPS_PER_GAP * roundTripNanos;
     }
@@ -168,6 +170,7 @@ final class LastingFaults {
     private void inflict(Machine machine) {
         world.trace(machine.serverId(), "fault " + fault, 0);
         isInflicted = true;
+        hitsViewChange |= machine.isUp() && machine.replica().status().member().isChangingView();
         switch (fault) {
             case KILL -> machine.kill(false);
             case POWER_LOSS -> machine.kill(true);

@@ -23,7 +23,10 @@ class SharedSlowDisksTest {
                 edit("context/DiskPace", "inFlightNanos = waitedNanos", "inFlightNanos = 0")),
         DEMOTES_AT_ANY_PRICE(
                 Scenario.FIXED_LAG_TIMEOUT,
-                edit("health/HealthRules", "Math.max(others.lagTimeoutNanos(), others.viewChangeNanos())", "others.lagTimeoutNanos()"));
+                edit(
+                        "health/HealthRules",
+                        "Math.max(others.lagTimeoutNanos(), others.viewChangeNanos())",
+                        "others.lagTimeoutNanos()"));
 
         private final ScriptedFault planted;
 

@@ -54,7 +54,9 @@ final class SharedTroubles {
     private SharedTroubles(long number, int voters, int observers, FsyncPolicy policy, PrintStream trace) {
         simulation = new Simulation(SimConfig.withDefaultTimeouts(number, voters, observers, policy), trace);
         world = simulation.world();
-        machines = IntStream.rangeClosed(1, voters + observers).mapToObj(simulation::machine).toList();
+        machines = IntStream.rangeClosed(1, voters + observers)
+                .mapToObj(simulation::machine)
+                .toList();
     }
 
     static void runRandom(long number, PrintStream trace) {
@@ -132,7 +134,8 @@ final class SharedTroubles {
                 simulation.network().setLinkFault(0, null);
             }
             case STARVED_CPUS -> {
-                machines.forEach(machine -> world.after(between(0, 100), () -> throttle(machine, world.now() + TROUBLE_NANOS)));
+                machines.forEach(machine ->
+                        world.after(between(0, 100), () -> throttle(machine, world.now() + TROUBLE_NANOS)));
                 pass(TROUBLE_NANOS);
             }
             case BLIP_OF_ONE -> blips(List.of(anyMachine()));
@@ -152,7 +155,9 @@ final class SharedTroubles {
     }
 
     private void crash(Machine victim) {
-        clients.stream().filter(client -> client.serverId() == victim.serverId()).forEach(excused::add);
+        clients.stream()
+                .filter(client -> client.serverId() == victim.serverId())
+                .forEach(excused::add);
         victim.kill(false);
     }
 
@@ -221,7 +226,9 @@ final class SharedTroubles {
     }
 
     private void partition(Machine victim) {
-        List<SteadyClient> stranded = clients.stream().filter(client -> client.serverId() == victim.serverId()).toList();
+        List<SteadyClient> stranded = clients.stream()
+                .filter(client -> client.serverId() == victim.serverId())
+                .toList();
         excused.addAll(stranded);
         simulation.network().isolate(victim.serverId());
         pass(SteadyClient.TIMEOUT_MILLIS * MILLI / 2 + SECOND);

@@ -32,7 +32,10 @@ class SharedTroublesTest {
         EVERY_SLOW_MEMBER_LEAVES(
                 Scenario.CRASH_ON_SLOW_DISKS,
                 "no write completes",
-                List.of(PlantedBug.edit("context/DiskPace", "isOvertaken && stall.nanos() > Math.max(context.options.slowTimeoutNanos(), usualLimit)", "stall.nanos() > context.options.slowTimeoutNanos()"))),
+                List.of(PlantedBug.edit(
+                        "context/DiskPace",
+                        "isOvertaken && stall.nanos() > Math.max(context.options.slowTimeoutNanos(), usualLimit)",
+                        "stall.nanos() > context.options.slowTimeoutNanos()"))),
         ADMITS_AT_ANY_PRICE(
                 Scenario.RETURN_ON_SLOW_DISKS,
                 "no write completes",

@@ -124,7 +124,10 @@ final class SteadyClient {
             if (work == Work.READS) {
                 send(request(XID, OpCode.EXISTS).writeString("/quiet").writeBoolean(false));
             } else {
-                send(exists ? request(XID, OpCode.DELETE).writeString(path).writeInt(-1) : createEphemeral(XID, path, 8));
+                send(
+                        exists
+                                ? request(XID, OpCode.DELETE).writeString(path).writeInt(-1)
+                                : createEphemeral(XID, path, 8));
                 exists = !exists;
             }
         }
@@ -139,7 +142,11 @@ final class SteadyClient {
             } else if (xid == XID) {
                 frame.readLong();
                 int error = frame.readInt();
-                require(error == (work == Work.READS ? ErrorCode.NO_NODE : ErrorCode.OK), "a request fails with %d%n%s", error, simulation);
+                require(
+                        error == (work == Work.READS ? ErrorCode.NO_NODE : ErrorCode.OK),
+                        "a request fails with %d%n%s",
+                        error,
+                        simulation);
                 longestWaitNanos = longestWaitNanos();
                 askedAt = 0;
             }

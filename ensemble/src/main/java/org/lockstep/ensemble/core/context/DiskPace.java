@@ -107,7 +107,8 @@ public final class DiskPace {
 
     /** The fsync in flight or the last one, whichever is slower. An idle disk soon counts as fast again. */
     public long currentNanos() {
-        boolean isRecent = context.now - finishedAt < Math.min(WAITS_PER_VIEW_CHANGE * lastNanos, context.options.slowTimeoutNanos());
+        boolean isRecent = context.now - finishedAt
+                < Math.min(WAITS_PER_VIEW_CHANGE * lastNanos, context.options.slowTimeoutNanos());
         return Math.max(Math.max(inFlightNanos, fsync.nanos()), isRecent ? lastNanos : 0);
     }
 

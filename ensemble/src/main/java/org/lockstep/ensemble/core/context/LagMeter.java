@@ -273,7 +273,9 @@ public final class LagMeter {
         long roundTrip = ofReplacements(serverId, view, Server::roundTrip);
         return new Baseline(
                 context.options,
-                serverId == context.self.serverId() ? context.diskPace.usualViewChangeNanos() : context.diskPace.viewChangeNanos(),
+                serverId == context.self.serverId()
+                        ? context.diskPace.usualViewChangeNanos()
+                        : context.diskPace.viewChangeNanos(),
                 usualDelayWithout(serverId, view),
                 ofRemaining(serverId, view, Server::hiccup),
                 ofRemaining(serverId, view, Server::longestDelay),

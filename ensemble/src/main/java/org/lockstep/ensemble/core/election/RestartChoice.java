@@ -122,7 +122,8 @@ final class RestartChoice {
         List<Integer> inDoubt = NewestDisk.inDoubtAbout(newest, reports.candidates(), previous);
         return inDoubt.isEmpty()
                 ? new Restart(newest, false)
-                : waitForRecovery(problem + ", and no disk shows whether the data of " + servers(inDoubt) + " fits the newest log");
+                : waitForRecovery(problem + ", and no disk shows whether the data of " + servers(inDoubt)
+                        + " fits the newest log");
     }
 
     private Wait waitForVoters(String problem) {

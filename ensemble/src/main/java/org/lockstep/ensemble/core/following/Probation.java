@@ -58,7 +58,9 @@ public final class Probation {
             unwellAt = context.now;
         } else if (reason == StandbyReason.LOW_DISK && context.lagReports.ownWish() == null
                 || reason == StandbyReason.SLOW_DISK && diskAnswers
-                || reason == StandbyReason.DISTANT && context.now - unwellAt > context.options.failureTimeoutNanos() && context.peers.hearsMajority()) {
+                || reason == StandbyReason.DISTANT
+                        && context.now - unwellAt > context.options.failureTimeoutNanos()
+                        && context.peers.hearsMajority()) {
             reason = StandbyReason.RECOVERED;
         }
         // The members may know of departures that this process does not, such as the crashes of earlier ones.

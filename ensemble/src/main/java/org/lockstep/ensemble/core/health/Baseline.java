@@ -72,7 +72,8 @@ public record Baseline(
     }
 
     long harmLimitNanos() {
-        return Math.max(HARM_FACTOR * Math.max(shortestTimeoutNanos(), viewChangeNanos), lagTimeoutNanos()) + HARM_FACTOR * harmNanos;
+        return Math.max(HARM_FACTOR * Math.max(shortestTimeoutNanos(), viewChangeNanos), lagTimeoutNanos())
+                + HARM_FACTOR * harmNanos;
     }
 
     /** Under overload a queue may never empty, so a round trip must also exceed the others' delays. */

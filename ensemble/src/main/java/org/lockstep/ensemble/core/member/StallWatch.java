@@ -84,7 +84,8 @@ final class StallWatch {
     String cause(boolean installing, long decidedViewId) {
         ActiveView active = view;
         // Disks that are always slow are no outage.
-        long limit = HALF_TIMEOUTS * context.options.failureTimeoutNanos() / 2 + context.diskPace.usualViewChangeNanos();
+        long limit =
+                HALF_TIMEOUTS * context.options.failureTimeoutNanos() / 2 + context.diskPace.usualViewChangeNanos();
         if (stall.nanos() <= limit || active != null && active.sequencer().delivered() != delivered) {
             return null;
         }

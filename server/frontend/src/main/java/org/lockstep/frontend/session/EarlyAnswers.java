@@ -112,7 +112,8 @@ final class EarlyAnswers {
         }
         Set<Integer> serverIds = new TreeSet<>();
         view.members().forEach(member -> serverIds.add(member.serverId()));
-        asked.forEach(handshake -> serverIds.add(state.sessionOwner(handshake.sessionId()).serverId()));
+        asked.forEach(handshake ->
+                serverIds.add(state.sessionOwner(handshake.sessionId()).serverId()));
         serverIds.removeIf(id -> id == options.get().serverId() || !sessions.hears(id));
         if (!view.isMember() && view.members().stream().noneMatch(member -> serverIds.contains(member.serverId()))) {
             return;
