@@ -151,7 +151,6 @@ final class Pipeline {
         }
         fetches.arrived(request);
         heartbeats.arrived(request);
-        waitingPings.arrived(request);
         advance(connection);
         connection.queue.returnFrame(request);
     }
@@ -283,9 +282,12 @@ final class Pipeline {
 
     void tick(Collection<Connection> open) {
         heartbeats.tick(open);
-        waitingPings.tick();
         admission.tick();
         streams.tick();
+    }
+
+    WaitingPings waitingPings() {
+        return waitingPings;
     }
 
     /** The replica may have freed memory. */
@@ -319,6 +321,7 @@ final class Pipeline {
         longReads.cancel(connection);
         replays.closed(connection);
         heartbeats.closed(connection);
+        waitingPings.closed(connection);
         streams.closed(connection);
         admission.closed(connection);
         if (providerWrites != null) {

@@ -44,8 +44,6 @@ final class ReadStage implements Stage {
             "the memory limit for watches is reached; set fewer watches, or raise the heap or watchBytes";
 
     private static final long ZXID_OF_UNKNOWN_OPCODE = -1;
-    /** The xid of the reply to a ping, whatever the request's was. */
-    static final int PING_XID = -2;
     /** The limit on a reply that is built in one piece. */
     private static final int REPLY_BYTES_MAX =
             (int) Math.min(UnreadOutput.OF_ONE_BYTES_MAX, MemoryShare.CURRENT_REPLY.ofHeap());
@@ -156,7 +154,7 @@ final class ReadStage implements Stage {
             if (expiryGuard.closeIfInDoubt(read.connection)) {
                 return false;
             }
-            read.connection.channel.reply(PING_XID, ReplayStage.replyZxid(read, state), ErrorCode.OK, null);
+            read.connection.channel.reply(Connection.PING_XID, ReplayStage.replyZxid(read, state), ErrorCode.OK, null);
             replies.readAnswered(read, state.lastZxid());
         } else if (!read.type().isFromClients()) {
             rejectUnknown(read);

@@ -118,6 +118,7 @@ final class RequestHandler implements Connection.Host {
 
     /** Sends the replies and events that applying a run of slots has produced. */
     void afterDelivery() {
+        pipeline.waitingPings().afterDelivery();
         int answered = flushes.afterDelivery();
         if (answered > 0) {
             stats.pipeline().connectionsPerDelivery.update(answered);
@@ -148,6 +149,9 @@ final class RequestHandler implements Connection.Host {
 
     void tick() {
         pipeline.tick(open);
+        if (queueBudget.usedBytes() > 0) {
+            pipeline.waitingPings().tick(open);
+        }
         positions.tick();
         if (unreadOutput.usedBytes() > 0) {
             unreadOutput.refresh();

@@ -11,7 +11,6 @@ import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.session.ExpiryGuard;
-import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.door.ClientConnection.Pause;
 
 /**
@@ -23,8 +22,6 @@ import org.lockstep.wire.door.ClientConnection.Pause;
 final class RestoreHeartbeats {
     /** Of the timeout. Clients hang up after two thirds, but some also do when they get a reply too many. */
     private static final int SILENCE_PERCENT = 40;
-    /** Clients ignore it. One that adopted a newer zxid would miss the changes to the paths that are still to come. */
-    private static final long NO_ZXID = 0;
 
     /** The connection's output has had this length since that time. */
     private record Silence(long outputBytes, long sinceNanos) {}
@@ -76,11 +73,13 @@ final class RestoreHeartbeats {
         } else if (clock.nanos() - silence.sinceNanos() >= intervalNanos
                 && needsHeartbeat(connection)
                 && expiryGuard.mayAnswer(connection)) {
-            connection.session().heard(clock.nowMillis()); // the client trusts its session after any reply
-            connection.channel.reply(ReadStage.PING_XID, NO_ZXID, ErrorCode.OK, null);
-            connection.countSent();
-            connection.channel.flush();
+            send(connection, clock);
         }
+    }
+
+    static void send(Connection connection, FrontendClock clock) {
+        connection.session().heard(clock.nowMillis()); // the client trusts its session after any reply
+        connection.sendHeartbeat();
     }
 
     /** False if its own pings are answered, or if it does not read what it has been sent. */

@@ -1,12 +1,13 @@
 package org.lockstep.frontend;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import java.util.LinkedHashSet;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.connection.Request;
@@ -14,19 +15,24 @@ import org.lockstep.frontend.session.ExpiryGuard;
 import org.lockstep.wire.OpCode;
 
 /**
- * Answers the pings that are stuck behind a slow request. A view change on slow disks can outlast a client's patience,
- * and no other server would answer sooner. After a session timeout they wait again, so that a request which hangs
- * still ends with a lost connection.
+ * Keeps the clients of slow requests connected. A view change on slow disks can outlast a client's patience, and no
+ * other server would answer sooner. So a ping passes such a request. A client that keeps sending requests never pings,
+ * and gets a ping reply unasked. Both end after a session timeout, so that a request which hangs still ends with a lost
+ * connection.
  */
 @NullMarked
 final class WaitingPings {
-    /** A request is slow after this fraction of the session timeout. Clients ping after a third. */
-    private static final int SLOW_DIVISOR = 4;
+    /** The connections are searched only once no slot has been applied for this long. */
+    private static final long STALL_NANOS = MILLISECONDS.toNanos(250);
 
     private final ExpiryGuard expiryGuard;
     private final ReadStage reads;
     private final FrontendClock clock;
-    private final Set<Connection> connections = new LinkedHashSet<>();
+    /** When each connection that has a slow request last got a ping reply. */
+    private final Map<Connection, Long> repliedNanos = new HashMap<>();
+
+    private boolean hasApplied;
+    private long appliedNanos;
 
     WaitingPings(ExpiryGuard expiryGuard, ReadStage reads, FrontendClock clock) {
         this.expiryGuard = expiryGuard;
@@ -34,50 +40,62 @@ final class WaitingPings {
         this.clock = clock;
     }
 
-    void arrived(Request request) {
-        if (request.opcode() == OpCode.PING && request.previous() != null) {
-            connections.add(request.connection);
+    void afterDelivery() {
+        hasApplied = true;
+    }
+
+    /** To be called while any request is queued. */
+    void tick(Collection<Connection> open) {
+        clock.refresh();
+        appliedNanos = hasApplied ? clock.nanos() : appliedNanos;
+        hasApplied = false;
+        if (clock.nanos() - appliedNanos >= STALL_NANOS) {
+            List<Connection> waiting = open.stream().filter(connection -> connection.queue.size() > 1).toList();
+            waiting.forEach(this::keepAlive);
         }
     }
 
-    void tick() {
-        if (connections.isEmpty()) {
+    private void keepAlive(Connection connection) {
+        Request first = connection.queue.first();
+        if (first == null || !connection.isServed() || connection.isBackedUp() || !waitsForLog(first)) {
             return;
         }
-        clock.refresh();
-        for (Connection connection : List.copyOf(connections)) {
-            if (!answer(connection)) {
-                connections.remove(connection);
-            }
+        long timeoutNanos = MILLISECONDS.toNanos(connection.session().timeoutMillis());
+        long waitedNanos = clock.nanos() - first.receivedNanos();
+        long silentNanos = Math.min(waitedNanos, clock.nanos() - repliedNanos.getOrDefault(connection, first.receivedNanos()));
+        if (waitedNanos < timeoutNanos / 4 || waitedNanos > timeoutNanos) {
+            return;
+        }
+        Request ping = firstPing(connection);
+        if (ping == null && silentNanos < timeoutNanos / 3 || !expiryGuard.mayAnswer(connection)) {
+            return;
+        }
+        if (ping == null) {
+            RestoreHeartbeats.send(connection, clock);
+        } else if (reads.tryAnswer(ping)) {
+            connection.channel.flush();
+            connection.resumeLater();
+        }
+        if (connection.isOpen()) {
+            repliedNanos.put(connection, clock.nanos());
         }
     }
 
-    /** Returns whether a ping may still be worth answering. */
-    private boolean answer(Connection connection) {
-        if (!connection.isServed() || connection.queue.size() < 2) {
-            return false;
-        }
-        Request first = requireNonNull(connection.queue.first());
-        long waitedNanos = clock.nanos() - first.receivedNanos();
-        long timeoutNanos = MILLISECONDS.toNanos(connection.session().timeoutMillis());
-        if (waitedNanos > timeoutNanos
-                || ReplayStage.isSetWatches(first)
-                || !first.isSubmitted() && first.awaited == null) {
-            return false;
-        }
-        if (waitedNanos < timeoutNanos / SLOW_DIVISOR || connection.isBackedUp()) {
-            return true;
-        }
+    private static boolean waitsForLog(Request request) {
+        return request.isSubmitted() || request.awaited != null && !ReplayStage.isSetWatches(request);
+    }
+
+    private static @Nullable Request firstPing(Connection connection) {
         Request end = connection.queue.nextToDispatch();
-        for (Request request = first.next(); request != null && request != end; request = request.next()) {
+        for (Request request = connection.queue.first(); request != null && request != end; request = request.next()) {
             if (request.opcode() == OpCode.PING && !request.isSuspended()) {
-                if (expiryGuard.mayAnswer(connection) && reads.tryAnswer(request)) {
-                    connection.channel.flush();
-                    connection.resumeLater();
-                }
-                return true;
+                return request;
             }
         }
-        return end != null;
+        return null;
+    }
+
+    void closed(Connection connection) {
+        repliedNanos.remove(connection);
     }
 }

@@ -119,7 +119,9 @@ class PipelinedReadsTest {
     }
 
     @Test
-    void aReadThatWaitsForHalfTheSessionTimeoutClosesItsConnection() throws Exception {
+    void aReadThatWaitsOutsideTheViewForHalfTheSessionTimeoutClosesItsConnection() throws Exception {
+        server.hold();
+        rig.run(server.fresh::leaveView);
         sendReads(1);
         server.awaitQueued(client, 1);
         rig.advance(RawClient.TIMEOUT_MILLIS / 2 + 100);

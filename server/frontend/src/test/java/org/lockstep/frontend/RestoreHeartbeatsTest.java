@@ -9,6 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.frontend.FrontendRig.Server;
+import org.lockstep.frontend.connection.Connection;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.OpCode;
 
@@ -47,7 +48,7 @@ class RestoreHeartbeatsTest {
         server.longWrite(false);
 
         RawClient.Frame frame;
-        while ((frame = client.answer()).xid() == ReadStage.PING_XID) {
+        while ((frame = client.answer()).xid() == Connection.PING_XID) {
             assertEquals(0, frame.zxid());
         }
         assertEquals(ErrorCode.OK, frame.err());

@@ -171,7 +171,7 @@ class SessionTimeTest {
         two.hold();
         try (RawClient late = two.resume(client)) {
             two.awaitHeld(1);
-            rig.advance(TIMEOUT_MILLIS + 2 * TICK_MILLIS);
+            rig.run(() -> one.frontend.sessions().expire(client.sessionId, 0));
             two.release();
             assertEquals(0, late.welcomed().timeoutMillis);
             assertFalse(lives(client.sessionId));
@@ -558,9 +558,12 @@ class SessionTimeTest {
     // ---- cut off and excluded
 
     @Test
-    void aServerThatIsCutOffSendsItsClientsAwayAndExpiresNobody() throws Exception {
+    void aServerThatIsCutOffSendsItsClientsAwayAfterSyncLimitAndExpiresNobody() throws Exception {
         try (RawClient client = one.connect()) {
             one.cutOff(true);
+            rig.advance(2 * TICK_MILLIS);
+            assertEquals(1, rig.on(() -> one.frontend.connectionCount()));
+            rig.advance(4 * TICK_MILLIS);
             assertTrue(client.isClosedWithoutAWord());
             try (RawClient again = one.resume(client)) {
                 assertTrue(again.isClosedWithoutAWord());

@@ -26,6 +26,7 @@ import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.files.DataDirectoryException;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.log.order.TailMedium;
 import org.lockstep.log.sim.ExpectedLog.Promise;
@@ -481,7 +482,7 @@ final class StorageProcess implements TailMedium, AutoCloseable {
         closeAll(log, state, directory, directories);
     }
 
-    private static void closeAll(AutoCloseable... resources) {
+    private void closeAll(AutoCloseable... resources) {
         for (AutoCloseable resource : resources) {
             try {
                 if (resource != null) {
@@ -490,7 +491,10 @@ final class StorageProcess implements TailMedium, AutoCloseable {
             } catch (Scheduler.Crash e) {
                 continue;
             } catch (Exception e) {
-                throw new IllegalStateException(e);
+                // A crash right after a rename leaves a file that the dead process does not know as its own.
+                if (!scheduler.hasCrashed() || !(e instanceof DataDirectoryException)) {
+                    throw new IllegalStateException(e);
+                }
             }
         }
     }

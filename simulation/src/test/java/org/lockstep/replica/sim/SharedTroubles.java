@@ -196,6 +196,7 @@ final class SharedTroubles {
         probe.requireWrites(6 * 5600 * MILLI + 3 * SECOND, SECOND);
         probe.stop();
         pass(20 * SECOND);
+        require(clients.stream().allMatch(client -> client.disconnections() <= 1), "a client that has moved is not kept%n%s", simulation);
         for (SteadyClient client : clients) {
             boolean staysQuick = client.work() == Work.READS && !excused.contains(client);
             require(!staysQuick || client.longestWaitNanos() < SECOND, "a read waits for the view change");

@@ -9,7 +9,7 @@ import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
 
 /**
- * A synchronous client with the timing of ZooKeeper's Java client. It pings after a third of its timeout, hangs up after
+ * A client with the timing of ZooKeeper's Java client. It pings after a third of its timeout, hangs up after
  * two thirds, and gives each attempt to connect a third. The run fails if its session expires or a request fails.
  */
 final class SteadyClient {
@@ -23,7 +23,9 @@ final class SteadyClient {
         /** Of a path that nobody writes. */
         READS,
         /** Creates and deletes an ephemeral, so that a write which is lost or applied twice makes the next one fail. */
-        WRITES
+        WRITES,
+        /** The same without waiting for the replies, so that it never pings. */
+        PIPELINES
     }
 
     private final Simulation simulation;
@@ -99,7 +101,7 @@ final class SteadyClient {
             line = new Line(frontend);
         } else if (world.now() - line.heardAt > (line.isWelcome ? 2 : 1) * THIRD_NANOS) {
             hangUp();
-        } else if (line.isWelcome && line.askedAt == 0 && work != Work.IDLE) {
+        } else if (line.isWelcome && (work == Work.PIPELINES ? world.now() - line.sentAt > 500 * MILLI : line.askedAt == 0 && work != Work.IDLE)) {
             line.ask();
         } else if (line.isWelcome && world.now() - line.sentAt >= THIRD_NANOS) {
             line.send(ClientLine.request(ClientLine.PING_XID, OpCode.PING));

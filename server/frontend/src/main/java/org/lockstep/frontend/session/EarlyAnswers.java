@@ -1,12 +1,13 @@
 package org.lockstep.frontend.session;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -22,9 +23,9 @@ import org.lockstep.wire.door.Refusal;
 
 /**
  * Answers the handshake of a returning client whose attach is slow to commit. Otherwise slow disks would outlast each
- * of its attempts to connect. Its requests still wait for the attach.
+ * of its attempts to connect. Its requests still wait for the attach, and ping replies keep it connected meanwhile.
  *
- * <p>A client trusts its session after that answer. So this server first asks every server that could expire the
+ * <p>A client trusts its session after any reply. So this server first asks every server that could expire the
  * session to renew it: the members, and the one that had the client. It leaves out those that it does not hear, which
  * cannot get an expiry into the log ahead of the attach. Older releases do not answer.
  */
@@ -32,19 +33,48 @@ import org.lockstep.wire.door.Refusal;
 final class EarlyAnswers {
     private static final long WAIT_NANOS = MILLISECONDS.toNanos(250);
     private static final long RETRY_NANOS = MILLISECONDS.toNanos(500);
+    /** A connection waits for its attach for at most this many session timeouts. */
+    private static final int TIMEOUTS_MAX = 3;
     /** A question must fit into one note. */
     private static final int MAX_SESSIONS = 4_000;
 
     // A session report begins with a count, so these cannot be mistaken for one.
     private static final int QUESTION = -1;
     private static final int ANSWER = -2;
+    /** These sessions have a new connection at the sender. */
+    private static final int MOVED = -3;
 
     /** The kind, the sender, the view and the round. */
     private static final int HEAD_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
     /** A session's id and attach counter. */
     private static final int SESSION_BYTES = Long.BYTES + Integer.BYTES;
 
-    private record Handshake(Connection connection, long sessionId, int timeoutMillis, long sinceNanos) {}
+    private static final class Handshake {
+        final Connection connection;
+        final long sessionId;
+        final int timeoutMillis;
+        final long sinceNanos;
+        long repliedNanos;
+        boolean isAnnounced;
+
+        Handshake(Connection connection, long sessionId, int timeoutMillis, long nowNanos) {
+            this.connection = connection;
+            this.sessionId = sessionId;
+            this.timeoutMillis = timeoutMillis;
+            sinceNanos = nowNanos;
+            repliedNanos = nowNanos;
+        }
+
+        long timeoutNanos() {
+            return MILLISECONDS.toNanos(timeoutMillis);
+        }
+
+        /** Whether its client needs an answer, or a sign of life since then. */
+        boolean isDue(long nowNanos) {
+            long waitNanos = connection.channel.hasAnsweredHandshake() ? timeoutNanos() * 2 / 5 : WAIT_NANOS;
+            return nowNanos - repliedNanos >= waitNanos && connection.isOpen() && !connection.hasSession();
+        }
+    }
 
     private record Attach(long sessionId, int counter) {}
 
@@ -55,7 +85,9 @@ final class EarlyAnswers {
     private final Sessions sessions;
     private final Supplier<FrontendOptions> options;
     private final FrontendClock clock;
-    private final List<Handshake> waiting = new ArrayList<>();
+    /** The newest of each session. */
+    private final Map<Long, Handshake> waiting = new LinkedHashMap<>();
+
     private @Nullable Round round;
 
     EarlyAnswers(RequestOrder order, Sessions sessions, Supplier<FrontendOptions> options, FrontendClock clock) {
@@ -67,13 +99,25 @@ final class EarlyAnswers {
 
     /** The attach of this connection is being submitted. */
     void add(Connection connection, long sessionId, int timeoutMillis) {
-        waiting.add(new Handshake(connection, sessionId, timeoutMillis, clock.exactNanos()));
+        closeAbandoned(sessionId);
+        waiting.put(sessionId, new Handshake(connection, sessionId, timeoutMillis, clock.exactNanos()));
         sessions.requestTick();
+    }
+
+    /**
+     * The client of this session has a newer connection. The socket of an older one is not read, so it seems open, and
+     * its attach would be retried until it has taken the session.
+     */
+    private void closeAbandoned(long sessionId) {
+        Handshake older = waiting.get(sessionId);
+        if (older != null && older.connection.channel.hasAnsweredHandshake() && !older.connection.hasSession()) {
+            older.connection.channel.close();
+        }
     }
 
     void tick() {
         long now = clock.exactNanos();
-        waiting.removeIf(handshake -> isOver(handshake, now));
+        waiting.values().removeIf(handshake -> isOver(handshake, now));
         if (waiting.isEmpty()) {
             round = null;
             return;
@@ -85,26 +129,25 @@ final class EarlyAnswers {
         }
     }
 
-    /** The socket is not read meanwhile, so nothing else would close it once its client has given up. */
     private static boolean isOver(Handshake handshake, long now) {
-        Connection connection = handshake.connection();
+        Connection connection = handshake.connection;
         if (connection.hasSession() || !connection.isOpen()) {
             return true;
         }
-        boolean isLate = NANOSECONDS.toMillis(now - handshake.sinceNanos()) > handshake.timeoutMillis();
+        boolean isLate = now - handshake.repliedNanos > handshake.timeoutNanos()
+                || now - handshake.sinceNanos > TIMEOUTS_MAX * handshake.timeoutNanos();
         if (isLate) {
-            connection.close(Refusal.NOT_SERVING, "its session could not be resumed within the session timeout");
+            connection.close(Refusal.NOT_SERVING, "its session could not be resumed in time");
         }
         return isLate;
     }
 
     private void ask(EnsembleView view, long now) {
         StateMachine state = order.state();
-        List<Handshake> asked = waiting.stream()
-                .filter(handshake -> now - handshake.sinceNanos() >= WAIT_NANOS)
-                .filter(handshake -> !handshake.connection().channel.hasAnsweredHandshake())
-                .filter(handshake -> state.hasSession(handshake.sessionId()) && !state.isForeign(handshake.sessionId()))
-                .filter(handshake -> handshake.timeoutMillis() <= state.sessionTimeoutMillis(handshake.sessionId()))
+        List<Handshake> asked = waiting.values().stream()
+                .filter(handshake -> handshake.isDue(now))
+                .filter(handshake -> state.hasSession(handshake.sessionId) && !state.isForeign(handshake.sessionId))
+                .filter(handshake -> handshake.timeoutMillis <= state.sessionTimeoutMillis(handshake.sessionId))
                 .limit(MAX_SESSIONS)
                 .toList();
         if (asked.isEmpty() || !canVouch(view.viewId())) {
@@ -113,21 +156,31 @@ final class EarlyAnswers {
         Set<Integer> serverIds = new TreeSet<>();
         view.members().forEach(member -> serverIds.add(member.serverId()));
         asked.forEach(handshake ->
-                serverIds.add(state.sessionOwner(handshake.sessionId()).serverId()));
+                serverIds.add(state.sessionOwner(handshake.sessionId).serverId()));
         serverIds.removeIf(id -> id == options.get().serverId() || !sessions.hears(id));
         if (!view.isMember() && view.members().stream().noneMatch(member -> serverIds.contains(member.serverId()))) {
             return;
         }
         List<Attach> renewed = renew(asked.stream().map(this::attachOf).toList());
-        Round begun = new Round(now, asked, new HashSet<>(renewed), serverIds);
+        Round begun = new Round(now, asked, new HashSet<>(renewed), new TreeSet<>(serverIds));
         round = begun;
         byte[] question = encode(QUESTION, view.viewId(), now, renewed);
-        List.copyOf(serverIds).forEach(id -> order.sendSessionReport(id, question));
+        serverIds.forEach(id -> order.sendSessionReport(id, question));
+        announce(asked, view.viewId(), serverIds);
         answerIfComplete(begun);
     }
 
+    private void announce(List<Handshake> asked, long viewId, Set<Integer> serverIds) {
+        List<Handshake> fresh = asked.stream().filter(handshake -> !handshake.isAnnounced).toList();
+        if (!fresh.isEmpty()) {
+            fresh.forEach(handshake -> handshake.isAnnounced = true);
+            byte[] note = encode(MOVED, viewId, 0, fresh.stream().map(this::attachOf).toList());
+            serverIds.forEach(id -> order.sendSessionReport(id, note));
+        }
+    }
+
     private Attach attachOf(Handshake handshake) {
-        return new Attach(handshake.sessionId(), order.state().attach(handshake.sessionId()));
+        return new Attach(handshake.sessionId, order.state().attach(handshake.sessionId));
     }
 
     /** Another view could have members that were not asked. */
@@ -146,7 +199,7 @@ final class EarlyAnswers {
     boolean onNote(byte[] note) {
         ByteBuffer in = ByteBuffer.wrap(note);
         int kind = note.length >= HEAD_BYTES && (note.length - HEAD_BYTES) % SESSION_BYTES == 0 ? in.getInt() : 0;
-        if (kind != QUESTION && kind != ANSWER) {
+        if (kind != QUESTION && kind != ANSWER && kind != MOVED) {
             return false;
         }
         int senderId = in.getInt();
@@ -157,7 +210,9 @@ final class EarlyAnswers {
             attaches.add(new Attach(in.getLong(), in.getInt()));
         }
         Round current = round;
-        if (kind == QUESTION && canVouch(viewId)) {
+        if (kind == MOVED) {
+            attaches.forEach(attach -> closeAbandoned(attach.sessionId()));
+        } else if (kind == QUESTION && canVouch(viewId)) {
             order.sendSessionReport(senderId, encode(ANSWER, viewId, askedNanos, renew(attaches)));
         } else if (kind == ANSWER && current != null && current.askedNanos() == askedNanos) {
             current.renewed().retainAll(new HashSet<>(attaches));
@@ -171,15 +226,24 @@ final class EarlyAnswers {
         if (!current.missingIds().isEmpty()) {
             return;
         }
-        long ageMillis = NANOSECONDS.toMillis(clock.exactNanos() - current.askedNanos());
+        long now = clock.exactNanos();
         for (Handshake handshake : current.asked()) {
-            long id = handshake.sessionId();
-            if (handshake.connection().isOpen()
-                    && ageMillis < handshake.timeoutMillis() / 3
+            if (handshake.isDue(now)
+                    && now - current.askedNanos() < handshake.timeoutNanos() / 3
                     && current.renewed().contains(attachOf(handshake))) {
-                byte[] password = options.get().passwords().of(id);
-                handshake.connection().channel.answerHandshake(handshake.timeoutMillis(), id, password);
+                reply(handshake, now);
             }
+        }
+    }
+
+    private void reply(Handshake handshake, long now) {
+        handshake.repliedNanos = now;
+        Connection connection = handshake.connection;
+        if (connection.channel.hasAnsweredHandshake()) {
+            connection.sendHeartbeat();
+        } else {
+            byte[] password = options.get().passwords().of(handshake.sessionId);
+            connection.channel.answerHandshake(handshake.timeoutMillis, handshake.sessionId, password);
         }
     }
 
