@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import org.lockstep.ensemble.core.ForeignServer;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
 import org.slf4j.Logger;
@@ -65,7 +67,7 @@ final class Peer implements Dial.Outcome {
     /** Whether the last dial of the listed address found nobody. */
     private boolean vacant;
     /** Whether the server has answered as one of another ensemble, and has not connected since. */
-    private boolean foreign;
+    private ForeignServer foreign;
     private Waiting waiting;
     private ScheduledFuture<?> retry;
     private int failures;
@@ -157,12 +159,13 @@ final class Peer implements Dial.Outcome {
         return unreachableAt;
     }
 
-    boolean isForeign() {
+    /** Null unless it has answered as another ensemble, and has not connected since. */
+    ForeignServer foreign() {
         return foreign;
     }
 
-    void setForeign() {
-        foreign = true;
+    void setForeign(UUID ensembleId) {
+        foreign = new ForeignServer(serverId(), ensembleId, null);
     }
 
     /** Where a bulk stream is dialed. */
@@ -286,7 +289,9 @@ final class Peer implements Dial.Outcome {
     public void onRefused(Refusal refusal, String text) {
         dial = null;
         vacant = false;
-        foreign |= refusal == Refusal.OTHER_ENSEMBLE;
+        if (refusal == Refusal.OTHER_ENSEMBLE) {
+            foreign = OtherEnsembleText.read(serverId(), text);
+        }
         if (!refusal.isQuiet()) {
             transport.rareLog().warn("refused by " + serverId() + refusal, "Server " + serverId() + " at " + address
                     + " refused this server: " + text + refusal.advice());
@@ -407,7 +412,7 @@ final class Peer implements Dial.Outcome {
         }
         unreachableAt = null;
         vacant = false;
-        foreign = false;
+        foreign = null;
         connectedAt = transport.nanoTime();
         lastIsDead = false;
         lastMember = connection.member();

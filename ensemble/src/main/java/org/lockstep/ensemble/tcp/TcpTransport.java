@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.core.BulkSender;
+import org.lockstep.ensemble.core.ForeignServer;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.PeerAddress;
@@ -51,6 +53,7 @@ public final class TcpTransport implements Transport {
     private final Map<Integer, AddressHint> unusedHints = new LinkedHashMap<>();
     private final Arrivals arrivals = new Arrivals();
     private UUID ensembleId;
+    private String origin;
     private int featureLevel = SharedSettings.LEVEL_MIN;
     private PeerConnection heardLast;
     private ScheduledFuture<?> ticker;
@@ -109,6 +112,7 @@ public final class TcpTransport implements Transport {
         closeConnections(true);
         TcpTransport next = new TcpTransport(loop, door, newSelf, newEnsembleId, options, random, newListener);
         next.featureLevel = featureLevel;
+        next.origin = origin;
         next.begin();
         return next;
     }
@@ -149,8 +153,13 @@ public final class TcpTransport implements Transport {
     }
 
     /** The listed servers that have answered as servers of another ensemble, and have not connected since. */
-    public List<Integer> foreignServerIds() {
-        return peers.values().stream().filter(Peer::isForeign).map(Peer::serverId).toList();
+    public List<ForeignServer> foreignServers() {
+        return peers.values().stream().map(Peer::foreign).filter(Objects::nonNull).toList();
+    }
+
+    /** Sets the {@link ForeignServer#origin} that servers of other ensembles are told. */
+    public void setOrigin(String value) {
+        origin = value;
     }
 
     /** The IP address at the other end of the connection to a peer; null if there is no connection. */
@@ -339,7 +348,7 @@ public final class TcpTransport implements Transport {
 
     void checkEnsemble(PeerConnection connection) {
         if (isForeign(connection.peerEnsembleId())) {
-            peer(connection.member().serverId()).setForeign();
+            peer(connection.member().serverId()).setForeign(connection.peerEnsembleId());
             connection.end("it belongs to another ensemble, " + connection.peerEnsembleId());
         }
     }
@@ -401,8 +410,7 @@ public final class TcpTransport implements Transport {
         } else if (doubt(channel, claimed) != null) {
             refuse(channel, Refusal.UNPROVEN, "it claims to be server " + id + ", but " + doubt(channel, claimed));
         } else if (isForeign(hello.ensembleId())) {
-            refuse(channel, Refusal.OTHER_ENSEMBLE, "server " + id + " belongs to ensemble " + hello.ensembleId() + ", server "
-                    + self.serverId() + " to " + ensembleId);
+            refuse(channel, Refusal.OTHER_ENSEMBLE, OtherEnsembleText.write(hello, self.serverId(), ensembleId, origin));
         } else if (versionObjection(hello) != null) {
             refuse(channel, Refusal.OTHER_VERSION, versionObjection(hello));
         } else if (hello.peerId() != self.serverId()) {

@@ -228,6 +228,19 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
                 moveAside(options, UNUSED_PREFIX));
     }
 
+    /** Moves a standalone server's data aside, because this ensemble began with the same. Nothing may be open. */
+    public void replaceToJoin(StorageOptions options, UUID ensembleId) {
+        Path folder = moveAside(options, UNUSED_PREFIX);
+        try {
+            DirectoryMaker.markReplacement(directory);
+            ExpectedEnsemble.write(this, ensembleId);
+        } catch (IOException e) {
+            throw unusable("cannot write to " + directory, e);
+        }
+        LOG.info("Ensemble {} began with all the znodes that this server has, so this server joins it with an empty data directory. The "
+                + "old files are in {}, which you can delete once this server is serving", ensembleId, folder);
+    }
+
     private Path moveAside(StorageOptions options, String prefix) {
         requireStateClosed();
         try {

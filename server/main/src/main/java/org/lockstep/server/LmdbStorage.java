@@ -192,6 +192,11 @@ final class LmdbStorage implements Storage {
     }
 
     @Override
+    public void replaceToJoin(UUID ensembleId) {
+        directory.replaceToJoin(OPTIONS, ensembleId);
+    }
+
+    @Override
     public void replaceState(String reason) {
         directory.replaceState(reason);
     }

@@ -8,6 +8,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.ForeignServer;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.Transport;
@@ -176,9 +177,17 @@ final class PeerPort implements PeerNetwork, AutoCloseable {
     }
 
     @Override
-    public List<Integer> foreignServerIds() {
+    public List<ForeignServer> foreignServers() {
         Transport opened = transport;
-        return opened == null ? List.of() : Transports.tcpOf(opened).foreignServerIds();
+        return opened == null ? List.of() : Transports.tcpOf(opened).foreignServers();
+    }
+
+    @Override
+    public void setOrigin(String origin) {
+        Transport opened = transport;
+        if (opened != null) {
+            Transports.tcpOf(opened).setOrigin(origin);
+        }
     }
 
     /** Extends the report of a server that is not ready, if peers cannot reach this port. On the main event loop. */

@@ -76,6 +76,9 @@ final class DiskRepair {
 
     private OpenDisk openWith(MemberLog log, LostWrites lostWrites, @Nullable ViewRecord lastDecided) {
         takeImport(log);
+        if (UnusedStandalone.isSuccessor(log)) {
+            membership.foundWithMajority();
+        }
         long startNanos = platform.loop().nanoTime();
         StoredState stored = openState();
         StateMachine state = stored.load();
@@ -123,10 +126,14 @@ final class DiskRepair {
         log.close();
         if (other.isPresent()) {
             storage.replaceCopy(other.getAsInt(), hasView);
-        } else {
-            storage.replaceUnused();
+            return openLog();
         }
-        return openLog();
+        storage.replaceUnused();
+        MemberLog blank = openLog();
+        return closingOnFailure(blank, () -> {
+            UnusedStandalone.markSuccessor(blank);
+            return blank;
+        });
     }
 
     private MemberLog openLog() {

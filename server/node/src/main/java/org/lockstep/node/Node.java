@@ -1,5 +1,6 @@
 package org.lockstep.node;
 
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Input.CarryOver;
@@ -35,6 +36,9 @@ public final class Node {
 
     /** Whether the data is from a history that the ensemble has left. After a crash, the next process notices too. */
     private volatile boolean outvoted;
+
+    /** The ensemble that has all the znodes of this server, which is therefore about to get a blank disk. */
+    private volatile @Nullable UUID joins;
 
     public Node(Host host) {
         this.host = host;
@@ -86,9 +90,16 @@ public final class Node {
         opened.setReopener(() -> restartLater(opened));
         NodeOptions options = host.options();
         Storage storage = opened.openStorage(ServerMembership.hasPeers(ensemble, options.configured(), opened.owner()));
-        if (outvoted) {
-            storage.replaceHistory();
+        UUID target = joins;
+        if (target != null || outvoted) {
+            if (target != null) {
+                storage.replaceToJoin(target);
+            } else {
+                storage.replaceHistory();
+            }
+            joins = null;
             outvoted = false;
+            lastDecided = null;
             ensembleChanged(options.configured());
         }
         PeerNetwork network = opened.openNetwork();
@@ -98,7 +109,7 @@ public final class Node {
         OpenDisk disk = repair.open(lastDecided);
         Opening opening = repair.closingOnFailure(
                 disk.log(),
-                () -> new Opening(host, opened, membership, disk, repair, reporter, carried, this::reopenLater));
+                () -> new Opening(host, opened, membership, disk, repair, reporter, carried, new Reopener()));
         opening.start(closer);
     }
 
@@ -107,9 +118,22 @@ public final class Node {
         host.ensembleChanged(next);
     }
 
-    private void reopenLater(@Nullable ViewRecord decided, CarryOver carried, boolean isOutvoted) {
-        lastDecided = isOutvoted ? null : decided;
-        outvoted = isOutvoted;
+    private final class Reopener implements Opening.Reopener {
+        @Override
+        public void reopen(@Nullable ViewRecord decided, CarryOver carried, boolean isOutvoted) {
+            lastDecided = decided;
+            outvoted = isOutvoted;
+            reopenLater(carried);
+        }
+
+        @Override
+        public void join(UUID ensembleId) {
+            joins = ensembleId;
+            reopenLater(CarryOver.NONE);
+        }
+    }
+
+    private void reopenLater(CarryOver carried) {
         reopenPending = true;
         runLater(() -> {
             reopenPending = false;

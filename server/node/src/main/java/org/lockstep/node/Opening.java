@@ -2,6 +2,7 @@ package org.lockstep.node;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Input.CarryOver;
@@ -26,9 +27,12 @@ import org.lockstep.server.config.EnsembleServer;
 /** Runs a replica on an open disk, with the tasks that keep its membership, and passes its views to the front end. */
 @NullMarked
 final class Opening {
-    /** Closes the node and opens it again. Returns at once. */
+    /** Closes the node and opens it again. Each method returns at once. */
     interface Reopener {
         void reopen(@Nullable ViewRecord decided, CarryOver carried, boolean outvoted);
+
+        /** Opens it with a blank disk that joins this ensemble. */
+        void join(UUID ensembleId);
     }
 
     private final Host host;
@@ -41,6 +45,7 @@ final class Opening {
     private final GrowthGuard growth;
     private final MembershipKeeper keeper;
     private List<@Nullable ServerSettings> announced = List.of();
+    private boolean reopening;
 
     Opening(
             Host host,
@@ -73,6 +78,7 @@ final class Opening {
     }
 
     private void reopen(CarryOver carried) {
+        reopening = true;
         reopener.reopen(
                 incarnations.core().status().decided(),
                 carried,
@@ -107,9 +113,20 @@ final class Opening {
 
     private void check(MembershipWatch watch, ClientGate clients) {
         watch.check();
-        replica.requests().whenWhole(clients::update);
+        replica.requests().whenWhole(() -> {
+            clients.update();
+            joinIfCopy();
+        });
         keeper.check();
         platform.checkSettings();
+    }
+
+    private void joinIfCopy() {
+        UUID ensembleId = reopening ? null : growth.ensembleToJoin();
+        if (ensembleId != null) {
+            reopening = true;
+            reopener.join(ensembleId);
+        }
     }
 
     private boolean isChanging() {

@@ -299,6 +299,11 @@ final class SimDirectory implements Storage, OwnerRecord {
     }
 
     @Override
+    public void replaceToJoin(UUID ensembleId) {
+        throw new SimulationFailure("server " + machine.serverId() + " takes its disk for an identical copy");
+    }
+
+    @Override
     public void replaceState(String reason) {
         simulation.world().trace(machine.serverId(), "replaces its state", 0);
         wipe(false);

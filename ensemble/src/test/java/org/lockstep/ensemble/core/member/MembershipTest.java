@@ -201,7 +201,8 @@ class MembershipTest {
         assertEquals(List.of(waiting, waiting), bench.roles());
         assertEquals(
                 "a new ensemble starts once bootstrap.expect=3 voters are connected, "
-                        + "and servers [3] are missing. To start with a majority, set bootstrap.expect=2 on every server",
+                        + "and servers [3] are missing. If the missing servers have no data, you can set "
+                        + "bootstrap.expect=2 on every server",
                 bench.members.get(0).cause());
     }
 

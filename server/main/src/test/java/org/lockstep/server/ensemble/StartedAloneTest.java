@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +32,9 @@ import org.lockstep.zkfiles.recovery.Recovery;
 @Tag("slow")
 class StartedAloneTest {
     private static final int READ_AND_CREATE = 5;
+    private static final int ORIGINAL = 9;
     private static final String CONFLICT = "answered as another ensemble";
+    private static final String CHOOSE = "Choose the ensemble whose data you want";
 
     @TempDir
     Path dir;
@@ -69,7 +72,7 @@ class StartedAloneTest {
         crash(1);
 
         list(1);
-        ensemble.await("server 1 waits for the others", () -> log.has("bootstrap.expect=3"));
+        ensemble.await("server 1 waits for the others", () -> log.has("servers [2, 3] are missing"));
         assertRefusesClients(1);
         ensemble.stop(2);
         ensemble.stop(3);
@@ -84,9 +87,122 @@ class StartedAloneTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"1", "2", "1 2"})
+    void aMajorityGoesAheadIfOneOfThemRanAloneUnused(String unused) throws Exception {
+        ensemble.with("bootstrap.wait", "200");
+        for (int id : ids(unused)) {
+            startAlone(id);
+            ensemble.stop(id);
+            list(id);
+            assertRefusesClients(id);
+            ensemble.stop(id); // the next start finds an empty directory
+        }
+        list(1, 2);
+        ensemble.awaitView(1, 1, 2);
+        ensemble.create(1, "/shared");
+        list(3);
+        assertTrue(ensemble.has(3, "/shared"));
+    }
+
+    @Test
+    void dataThatComesAfterTheMajorityHasGoneAheadIsKept() throws Exception {
+        ensemble.with("bootstrap.wait", "200");
+        startAlone(1, 2, 3);
+        ensemble.create(1, "/kept");
+        List.of(1, 2, 3).forEach(ensemble::stop);
+        list(2, 3);
+        ensemble.awaitView(1, 2, 3);
+        list(1);
+        UUID chosen = awaitConflict(1);
+        for (int id : List.of(2, 3)) {
+            ensemble.stop(id);
+            join(id, chosen);
+        }
+        list(2, 3);
+        assertTrue(ensemble.has(3, "/kept"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1 2 3, 1 2 3", "1 2 3, 3 2 1", "4 5 6, 6 5 4", "2 3, 1 2 3"})
+    void identicalCopiesFormOneEnsemble(String copies, String order) throws Exception {
+        TestClient owner = cloneStandalone(ids(copies));
+        for (int id : ids(order)) {
+            ensemble.listing(id, ids(order)).start(id);
+        }
+        ensemble.awaitView(1, IntStream.of(ids(order)).sorted().boxed().toArray(Integer[]::new));
+        int moved = 0;
+        for (int id : ids(order)) {
+            assertTrue(ensemble.has(id, "/kept"));
+            moved += movedAside(ensemble.dataDir(id)).size();
+        }
+        assertEquals(ids(copies).length - 1, moved);
+        try (TestClient resumed =
+                new TestClient(ensemble.clientPort(ids(order)[1]), owner.sessionId, owner.password, 0)) {
+            assertTrue(resumed.exists("/lock"));
+        }
+    }
+
+    @Test
+    void aCopyJoinsAfterTheOthersHaveWritten() throws Exception {
+        ensemble.with("bootstrap.wait", "200");
+        cloneStandalone(1, 2, 3);
+        startAlone(3); // a session and a view are no difference
+        assertTrue(ensemble.has(3, "/kept"));
+        ensemble.stop(3);
+
+        list(1);
+        ensemble.create(1, "/alone");
+        list(2);
+        ensemble.awaitView(1, 1, 2);
+        ensemble.create(2, "/together");
+        list(3);
+        ensemble.awaitView(1, 1, 2, 3);
+        assertTrue(ensemble.has(3, "/alone") && ensemble.has(3, "/together"));
+    }
+
+    @Test
+    void aCopyTakesItsFollowerAlong() throws Exception {
+        cloneStandalone(1, 2);
+        list(2, 3);
+        ensemble.await("server 3 follows", () -> ensemble.word(3, "srvr").contains("bootstrap.wait to connect"));
+        list(1);
+        ensemble.awaitView(1, 1, 2, 3);
+        assertTrue(ensemble.has(3, "/kept"));
+    }
+
+    @Test
+    void copiesSayWhichServerTheyWaitFor() throws Exception {
+        cloneStandalone(2, 3);
+        list(2, 3);
+        ensemble.await("server 3 names it", () -> ensemble.word(3, "srvr").contains("Start server 1"));
+        assertRefusesClients(2, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aCopyThatHasChangedIsKept(int changed) throws Exception {
+        ensemble.with("bootstrap.wait", "3600000");
+        cloneStandalone(1, 2, 3);
+        startAlone(changed);
+        try (TestClient client = ensemble.client(changed)) {
+            succeed(client, OpCode.SET_DATA, TestClient.setBody("/kept", "changed"));
+        }
+        ensemble.stop(changed);
+        list(1, 2, 3);
+        ensemble.await("the conflict has lasted", () -> log.containing(CHOOSE).size() >= 3);
+        assertRefusesClients(1, 2, 3);
+        assertEquals(List.of(), movedAside(ensemble.dataDir(1)));
+        assertEquals(List.of(), movedAside(ensemble.dataDir(2)));
+        assertEquals(changed == 1 ? 0 : 1, movedAside(ensemble.dataDir(3)).size());
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, 1 2 3", "1, 2 3 1", "3, 3 2 1", "3, 1 2 3"})
     void theDataOfOneServerSurvivesWhetherItRestartsFirstOrLast(int holder, String order) throws Exception {
-        int[] ids = Stream.of(order.split(" ")).mapToInt(Integer::parseInt).toArray();
+        int[] ids = ids(order);
+        if (holder != ids[0]) {
+            ensemble.with("bootstrap.wait", "3600000");
+        }
         startAlone(1, 2, 3);
         ensemble.create(holder, "/kept");
         for (int id : ids) {
@@ -142,7 +258,7 @@ class StartedAloneTest {
             awaitConflict(id);
         }
         assertRefusesClients(1, 2, 3);
-        assertTrue(log.has("Choose the ensemble whose data you want"));
+        ensemble.await("the log has the advice", () -> log.has(CHOOSE));
 
         UUID chosen = awaitConflict(2);
         for (int id : List.of(1, 3)) {
@@ -207,6 +323,29 @@ class StartedAloneTest {
         ensemble.awaitView(1, 1, 2, 3);
         assertEquals(1, movedAside(ensemble.dataDir(1)).size());
         assertFalse(log.has("is damaged"));
+    }
+
+    private static int[] ids(String list) {
+        return Stream.of(list.split(" ")).mapToInt(Integer::parseInt).toArray();
+    }
+
+    /** Gives each server a copy of a stopped standalone server's data. Returns the client that owns its ephemeral. */
+    private TestClient cloneStandalone(int... ids) throws Exception {
+        startAlone(ORIGINAL);
+        ensemble.create(ORIGINAL, "/kept");
+        try (TestClient owner = ensemble.client(ORIGINAL)) {
+            succeed(owner, OpCode.CREATE, TestClient.createBody("/lock", "", 1));
+            ensemble.stop(ORIGINAL);
+            Path from = ensemble.dataDir(ORIGINAL);
+            for (int id : ids) {
+                try (Stream<Path> files = Files.walk(from)) {
+                    for (Path file : files.toList()) {
+                        Files.copy(file, ensemble.dataDir(id).resolve(from.relativize(file)));
+                    }
+                }
+            }
+            return owner;
+        }
     }
 
     private void startAlone(int... ids) throws Exception {

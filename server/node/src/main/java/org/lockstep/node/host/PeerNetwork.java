@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.ForeignServer;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerFilter;
 import org.lockstep.ensemble.core.Transport;
@@ -34,9 +35,12 @@ public interface PeerNetwork {
     void move(EnsembleServer self);
 
     /** The servers that have answered as another ensemble, and have not connected since. On the main event loop. */
-    default List<Integer> foreignServerIds() {
+    default List<ForeignServer> foreignServers() {
         return List.of();
     }
+
+    /** Sets the {@link ForeignServer#origin} that servers of other ensembles are told. On the main event loop. */
+    default void setOrigin(String origin) {}
 
     void close();
 }

@@ -74,6 +74,9 @@ public interface Storage {
     /** Moves the files aside, and makes a blank disk that may found an ensemble. Nothing may be open. */
     void replaceUnused();
 
+    /** Moves the files aside, and makes a blank disk with this {@link #expectedEnsembleId}. Nothing may be open. */
+    void replaceToJoin(UUID ensembleId);
+
     /** Quarantines the state, and makes an empty one. The log and its votes stay. */
     void replaceState(String reason);
 

@@ -2,10 +2,12 @@ package org.lockstep.node.membership;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.ForeignServer;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Obstacles;
 import org.lockstep.node.host.PeerNetwork;
@@ -24,11 +26,13 @@ import org.slf4j.LoggerFactory;
  *   <li>from when a listed voter answers as another ensemble, until it connects as one of this.
  * </ul>
  *
- * <p>Followers of the one voter apply the same rules, because they forward writes. On the main event loop.
+ * <p>{@link IdenticalCopies} end such a conflict by themselves. Followers of the one voter apply the same rules, because they forward writes. On the main event loop.
  */
 @NullMarked
 public final class GrowthGuard {
     private static final Logger LOG = LoggerFactory.getLogger(GrowthGuard.class);
+    /** Identical copies conflict for a moment too, which is no error. */
+    private static final long CONFLICT_LOG_DELAY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Replica replica;
     private final LongSupplier nanoTime;
@@ -36,9 +40,12 @@ public final class GrowthGuard {
     private final List<Integer> listedIds;
     private final PeerNetwork network;
     private final int formerId;
+    private final IdenticalCopies copies;
     private boolean waitBegan;
     private long waitBeganNanos;
     private @Nullable RoleReport refusal;
+    private long conflictBeganNanos;
+    private boolean conflictLogged;
 
     /** @param formerId see {@link StandaloneGrowth#formerId} */
     public GrowthGuard(
@@ -49,6 +56,7 @@ public final class GrowthGuard {
         this.listedIds = configured.standalone() ? List.of() : configured.voterIds();
         this.network = network;
         this.formerId = formerId;
+        this.copies = new IdenticalCopies(replica, network, configured, formerId);
     }
 
     /** False once a membership change has been ordered, and after a recovery, which records its own list. */
@@ -62,16 +70,26 @@ public final class GrowthGuard {
                         .anyMatch(id -> id != decided.voters().get(0).serverId());
     }
 
-    /** Decides whether this server may take clients now. {@link #explain} gives the reason until the next call. */
+    private int onlyVoterId() {
+        return Objects.requireNonNull(replica.status().decided()).voters().get(0).serverId();
+    }
+
+    /** The ensemble for which this server is to give up its data directory; null for none. No slot may be half applied. */
+    public @Nullable UUID ensembleToJoin() {
+        return foreignIds().isEmpty() ? null : copies.ensembleToJoin(onlyVoterId());
+    }
+
+    /**
+     * Decides whether this server may take clients in the view that has begun. {@link #explain} gives the reason until
+     * the next call.
+     */
     public boolean admitsClients() {
-        RoleReport before = refusal;
+        if (isGrowing() && onlyVoterId() == configured.myId()) {
+            copies.announce();
+        }
         List<Integer> foreignIds = foreignIds();
         if (!foreignIds.isEmpty()) {
-            RoleReport conflict = conflictWith(foreignIds);
-            if (!Objects.equals(conflict, before)) {
-                LOG.error("{}", conflict.sentences("Server " + configured.myId()));
-            }
-            refusal = conflict;
+            refuseFor(copies.areIdentical(foreignIds) ? copyOf(foreignIds) : conflictWith(foreignIds));
         } else if (mayBeCopy()) {
             refusal = new RoleReport(
                     "waiting",
@@ -85,6 +103,27 @@ public final class GrowthGuard {
             refusal = null;
         }
         return refusal == null;
+    }
+
+    private void refuseFor(RoleReport conflict) {
+        if (!Objects.equals(conflict, refusal)) {
+            conflictBeganNanos = nanoTime.getAsLong();
+            conflictLogged = false;
+        } else if (!conflictLogged && nanoTime.getAsLong() - conflictBeganNanos >= CONFLICT_LOG_DELAY_NANOS) {
+            conflictLogged = true;
+            LOG.error("{}", conflict.sentences("Server " + configured.myId()));
+        }
+        refusal = conflict;
+    }
+
+    private RoleReport copyOf(List<Integer> foreignIds) {
+        int keeperId = copies.keeperId();
+        return new RoleReport(
+                "waiting",
+                "it has the same data as " + Obstacles.servers(foreignIds)
+                        + ", and such copies join the ensemble of server " + keeperId,
+                keeperId == configured.myId() ? "" : "Start server " + keeperId + " with this list.",
+                false);
     }
 
     private RoleReport conflictWith(List<Integer> foreignIds) {
@@ -121,7 +160,8 @@ public final class GrowthGuard {
 
     private List<Integer> foreignIds() {
         return isGrowing()
-                ? network.foreignServerIds().stream()
+                ? network.foreignServers().stream()
+                        .map(ForeignServer::serverId)
                         .filter(listedIds::contains)
                         .toList()
                 : List.of();

@@ -732,6 +732,11 @@ public final class StateMachine {
         return overlay.content.value();
     }
 
+    /** The part of the {@link #contentDigest} that covers the znodes. */
+    public long znodeDigest() {
+        return overlay.content.nodeSum();
+    }
+
     /** False if the base had no content digest, until {@link #calibrateContentDigest}. The digest means nothing then. */
     public boolean isContentDigestKnown() {
         return overlay.content.isKnown();
