@@ -11,9 +11,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -79,22 +76,30 @@ class AdminOfEnsembleTest {
         return PORTS.get(kind).get(index(kind, rank));
     }
 
-    /** The server's own number is N, as another one may lead in each ensemble. */
-    private static Set<String> beans(Kind kind, int rank, String role) throws Exception {
-        int index = index(kind, rank);
-        try (Jmx jmx = new Jmx(JMX_PORTS.get(kind).get(index))) {
-            jmx.await(ENSEMBLES.get(kind).server(index), "name2=" + role + ",name3=InMemoryDataTree");
-            // Nobody leads in Lockstep, so there are no connections of those who are led.
-            return jmx.all().keySet().stream().filter(name -> !name.contains("Learner_Connections")).map(name -> name.replaceAll("(_id|replica\\.)" + (index + 1), "$1N")
-                    .replaceAll("replica\\.\\d", "replica.OTHER")).collect(Collectors.toCollection(TreeSet::new));
+    /** @param awaited part of the name of the last bean that comes in this state */
+    private static void assertSameBeans(int rank, String awaited) throws Exception {
+        int apache = index(Kind.APACHE, rank);
+        int lockstep = index(Kind.LOCKSTEP, rank);
+        try (Jmx expected = new Jmx(JMX_PORTS.get(Kind.APACHE).get(apache));
+                Jmx own = new Jmx(JMX_PORTS.get(Kind.LOCKSTEP).get(lockstep))) {
+            expected.await(ENSEMBLES.get(Kind.APACHE).server(apache), awaited);
+            own.await(ENSEMBLES.get(Kind.LOCKSTEP).server(lockstep), awaited);
+            JmxComparison.assertSame(expected, apache + 1, own, lockstep + 1);
         }
     }
 
     @Order(1)
     @Test
     void sameBeans() throws Exception {
-        assertEquals(beans(Kind.APACHE, 0, "Leader"), beans(Kind.LOCKSTEP, 0, "Leader"));
-        assertEquals(beans(Kind.APACHE, 1, "Follower"), beans(Kind.LOCKSTEP, 1, "Follower"));
+        assertSameBeans(0, "name2=Leader,name3=InMemoryDataTree");
+        assertSameBeans(1, "name2=Follower,name3=InMemoryDataTree");
+    }
+
+    @Order(3)
+    @Test
+    void sameBeansWithoutAQuorum() throws Exception {
+        ENSEMBLES.forEach((kind, ensemble) -> ensemble.server(LEADERS.get(kind)).kill());
+        assertSameBeans(1, "name2=LeaderElection");
     }
 
     /** Of two servers, both are needed. */

@@ -2,18 +2,12 @@ package org.lockstep.compat.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import javax.management.Attribute;
 import javax.management.InvalidAttributeValueException;
-import javax.management.MBeanAttributeInfo;
-import javax.management.MBeanInfo;
-import javax.management.MBeanOperationInfo;
 import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
 import org.apache.zookeeper.Watcher;
@@ -21,8 +15,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.ServerOptions;
 
@@ -49,47 +41,14 @@ class JmxShapeTest extends BothServersFixture {
         return BEANS.get(server).await(servers.get(server), part);
     }
 
-    private Map<String, String> members(int server, String part) throws Exception {
-        MBeanInfo info = BEANS.get(server).beans().getMBeanInfo(name(server, part));
-        Map<String, String> types = new TreeMap<>();
-        for (MBeanAttributeInfo attribute : info.getAttributes()) {
-            types.put(attribute.getName(), attribute.getType());
-        }
-        for (MBeanOperationInfo operation : info.getOperations()) {
-            types.put(operation.getName() + "()", operation.getReturnType());
-        }
-        return types;
+    @Test
+    void sameBeans() throws Exception {
+        JmxComparison.assertSame(BEANS.get(0), 0, BEANS.get(1), 0);
     }
 
     @Test
-    void sameNames() throws Exception {
-        assertEquals(BEANS.get(0).all().keySet(), BEANS.get(1).all().keySet());
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"InMemoryDataTree", CONNECTION})
-    void sameMembers(String bean) throws Exception {
-        assertEquals(members(0, bean), members(1, bean));
-    }
-
-    /** ZooKeeper's has more: knobs of what does not exist here. */
-    @Test
-    void theServersOwnMembersAreZooKeepers() throws Exception {
-        Map<String, String> zooKeepers = members(0, "StandaloneServer_portN");
-        Map<String, String> own = members(1, "StandaloneServer_portN");
-        own.forEach((member, type) -> assertEquals(zooKeepers.get(member), type, member));
-        assertTrue(own.size() > 25, own.toString());
-    }
-
-    @Test
-    void everyAttributeHasAValue() throws Exception {
-        for (ObjectName name : BEANS.get(1).all().values()) {
-            for (MBeanAttributeInfo attribute : BEANS.get(1).beans().getMBeanInfo(name).getAttributes()) {
-                Object value = BEANS.get(1).beans().getAttribute(name, attribute.getName());
-                String type = value.getClass().getSimpleName().replace("Integer", "int").toLowerCase();
-                assertTrue(attribute.getType().toLowerCase().endsWith(type) || value instanceof String[], name + " " + attribute);
-            }
-        }
+    void theManualNamesTheExceptions() throws Exception {
+        JmxComparison.assertTheManualNamesTheExceptions();
     }
 
     @Test

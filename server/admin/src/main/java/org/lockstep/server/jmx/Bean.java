@@ -14,45 +14,48 @@ import javax.management.MBeanException;
 import javax.management.MBeanInfo;
 import javax.management.MBeanOperationInfo;
 import javax.management.MBeanParameterInfo;
-import org.lockstep.server.admin.Facts;
-import org.lockstep.server.admin.ServerFacts;
 
 /** A bean whose attributes are questions to the server. Built by one thread, then read by any. */
-final class Bean implements DynamicMBean {
-    private final Facts facts;
+final class Bean<T> implements DynamicMBean {
+    private final Source<T> facts;
     private final String description;
-    private final Map<String, Property> properties = new LinkedHashMap<>();
-    private final Map<String, Operation> operations = new LinkedHashMap<>();
+    private final Map<String, Property<T>> properties = new LinkedHashMap<>();
+    private final Map<String, Operation<T>> operations = new LinkedHashMap<>();
 
-    private record Property(Class<?> type, Function<ServerFacts, Object> source, Consumer<Object> change) {}
+    private record Property<T>(Class<?> type, Function<T, Object> source, Consumer<Object> change) {}
 
-    private record Operation(Class<?> type, Function<ServerFacts, Object> work) {}
+    private record Operation<T>(Class<?> type, Function<T, Object> work) {}
 
-    Bean(Facts facts, String description) {
+    /** Answers questions about a {@code T}, or returns null if there is none at the moment. */
+    interface Source<T> {
+        <R> R ask(Function<T, R> question);
+    }
+
+    Bean(Source<T> facts, String description) {
         this.facts = facts;
         this.description = description;
     }
 
     /** @param type as JMX shows it; {@code source} must return that */
-    Bean with(String name, Class<?> type, Function<ServerFacts, Object> source) {
-        properties.put(name, new Property(type, source, null));
+    Bean<T> with(String name, Class<?> type, Function<T, Object> source) {
+        properties.put(name, new Property<>(type, source, null));
         return this;
     }
 
     /** @param change takes a new value, on the thread of who sets it */
-    Bean writable(String name, Class<?> type, Function<ServerFacts, Object> source, Consumer<Object> change) {
-        properties.put(name, new Property(type, source, change));
+    Bean<T> writable(String name, Class<?> type, Function<T, Object> source, Consumer<Object> change) {
+        properties.put(name, new Property<>(type, source, change));
         return this;
     }
 
-    Bean doing(String name, Class<?> type, Function<ServerFacts, Object> work) {
-        operations.put(name, new Operation(type, work));
+    Bean<T> doing(String name, Class<?> type, Function<T, Object> work) {
+        operations.put(name, new Operation<>(type, work));
         return this;
     }
 
     @Override
     public Object getAttribute(String name) throws AttributeNotFoundException {
-        Property property = properties.get(name);
+        Property<T> property = properties.get(name);
         if (property == null) {
             throw new AttributeNotFoundException(name);
         }
@@ -64,7 +67,7 @@ final class Bean implements DynamicMBean {
         AttributeList all = facts.ask(server -> {
             AttributeList values = new AttributeList();
             for (String name : names) {
-                Property property = properties.get(name);
+                Property<T> property = properties.get(name);
                 if (property != null) {
                     values.add(new Attribute(name, property.source.apply(server)));
                 }
@@ -76,7 +79,7 @@ final class Bean implements DynamicMBean {
 
     @Override
     public void setAttribute(Attribute attribute) throws AttributeNotFoundException, InvalidAttributeValueException {
-        Property property = properties.get(attribute.getName());
+        Property<T> property = properties.get(attribute.getName());
         if (property == null || property.change == null) {
             throw new AttributeNotFoundException(attribute.getName() + " cannot be set");
         }
@@ -103,7 +106,7 @@ final class Bean implements DynamicMBean {
 
     @Override
     public Object invoke(String name, Object[] parameters, String[] signature) throws MBeanException {
-        Operation operation = operations.get(name);
+        Operation<T> operation = operations.get(name);
         if (operation == null) {
             throw new MBeanException(new IllegalArgumentException("unknown operation " + name));
         }

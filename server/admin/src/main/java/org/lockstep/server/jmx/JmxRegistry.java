@@ -56,17 +56,17 @@ public final class JmxRegistry {
             }
             MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
             ServerBeans.Standing standing = facts.ask(ServerBeans::standing);
-            Map<String, Supplier<Bean>> wanted = standing == null ? Map.of() : source.all(standing);
+            Map<String, Supplier<Bean<?>>> wanted = source.all(standing);
             for (String gone : registered.stream().filter(name -> !wanted.containsKey(name)).toList()) {
                 registered.remove(gone);
                 beans.unregisterMBean(new ObjectName(gone));
             }
-            for (Map.Entry<String, Supplier<Bean>> bean : wanted.entrySet()) {
+            for (Map.Entry<String, Supplier<Bean<?>>> bean : wanted.entrySet()) {
                 if (registered.add(bean.getKey())) {
                     beans.registerMBean(bean.getValue().get(), new ObjectName(bean.getKey()));
                 }
             }
-            shown = standing != null || List.of().equals(fingerprint) ? fingerprint : null;
+            shown = standing == null ? null : fingerprint;
         } catch (JMException | RuntimeException e) {
             LOG.warn("Cannot update the JMX beans", e);
         }

@@ -9,28 +9,29 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.lockstep.frontend.stats.ConnectionFacts;
-import org.lockstep.server.admin.EnsembleStatus;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.admin.Version;
-import org.lockstep.server.config.EnsembleServer;
+import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.Setting;
 
 /** Which beans there are, given where the server stands: their names are ZooKeeper's, down to the role that is part of them. */
 final class ServerBeans {
-    private static final String DOMAIN = "org.apache.ZooKeeperService:";
+    static final String DOMAIN = "org.apache.ZooKeeperService:";
     /** A bean for each client is what ZooKeeper has. Very many help nobody who looks, and each takes some kilobytes. */
     private static final int CONNECTIONS_MAX = 1000;
 
     private final Facts facts;
     private final BiConsumer<Setting, Integer> change;
     private final String startTime = new Date().toString();
+    private final PeerBeans peers = new PeerBeans(this::peerState);
+    private volatile PeerState lastKnown;
 
     /** One client, as its bean is named. */
     record Client(InetAddress host, long sessionId) {}
 
     /** What names depend on. */
-    record Standing(int clientPort, EnsembleStatus status, int myId, List<EnsembleServer> servers, List<Client> clients) {}
+    record Standing(PeerState peer, List<Client> clients) {}
 
     /** @param change gives a setting that is live another value */
     ServerBeans(Facts facts, BiConsumer<Setting, Integer> change) {
@@ -40,39 +41,42 @@ final class ServerBeans {
 
     /** A cheap value that changes whenever the names in {@link #standing} do. On the main event loop. */
     static List<Object> fingerprint(ServerFacts self) {
-        return !self.isServing() ? List.of() : List.of(self.clientPort(), self.mode(), self.config().ensemble().servers(),
+        return List.of(self.clientPort(), self.isServing(), self.shownMode(), self.config().ensemble().servers(),
                 self.connectionCount(), self.stats().pipeline(), self.stats().pipeline().sessionsBound);
     }
 
-    /** On the main event loop; null while the server does not serve. */
+    /** On the main event loop. */
     static Standing standing(ServerFacts self) {
-        if (!self.isServing()) {
-            return null;
-        }
         List<Client> clients = new ArrayList<>();
         self.forEachConnection(connection -> {
             if (connection.sessionId() != 0 && clients.size() < CONNECTIONS_MAX) {
                 clients.add(new Client(connection.remote().getAddress(), connection.sessionId()));
             }
         });
-        return new Standing(self.clientPort(), self.ensemble(), self.config().serverId(), self.config().ensemble().servers(), clients);
+        return new Standing(PeerState.of(self), clients);
     }
 
-    /** The beans that belong to {@code standing}, by their names; made when they are needed. */
-    Map<String, Supplier<Bean>> all(Standing standing) {
-        Map<String, Supplier<Bean>> beans = new LinkedHashMap<>();
-        String server = DOMAIN + "name0=StandaloneServer_port" + standing.clientPort;
-        int depth = 1;
-        if (standing.status != null) {
-            String replicated = DOMAIN + "name0=ReplicatedServer_id" + standing.myId;
-            beans.put(replicated, () -> new Bean(facts, "The ensemble as seen by this server")
-                    .with("Name", String.class, self -> "ReplicatedServer_id" + standing.myId)
-                    .with("QuorumSize", int.class, self -> self.config().ensemble().voterIds().size()));
-            standing.servers.forEach(each -> beans.put(replicated + ",name1=replica." + each.id(), () -> replica(each)));
-            server = replicated + ",name1=replica." + standing.myId + ",name2=" + role(standing.status);
-            depth = 3;
+    private PeerState peerState() {
+        PeerState now = facts.ask(PeerState::of);
+        return now == null ? lastKnown.withoutService() : now;
+    }
+
+    /** The beans that belong to {@code standing}, by their names; made when they are needed. It is null if the server gave no answer. */
+    Map<String, Supplier<Bean<?>>> all(Standing standing) {
+        if (standing == null && lastKnown == null) {
+            return Map.of();
         }
-        beans.put(server, this::server);
+        PeerState peer = standing == null ? lastKnown.withoutService() : standing.peer;
+        lastKnown = peer;
+        EnsembleConfig ensemble = peer.config().ensemble();
+        Map<String, Supplier<Bean<?>>> beans = new LinkedHashMap<>(ensemble.standalone() ? Map.of() : peers.all(peer));
+        if (!peer.isServing()) {
+            return beans;
+        }
+        String server = ensemble.standalone() ? DOMAIN + "name0=StandaloneServer_port" + peer.clientPort()
+                : PeerBeans.ownName(ensemble) + ",name2=" + RoleAttributes.name(peer.mode());
+        int depth = ensemble.standalone() ? 1 : 3;
+        beans.put(server, () -> RoleAttributes.addTo(TuningAttributes.addTo(server()), peer.mode()));
         beans.put(server + ",name" + depth + "=InMemoryDataTree", this::tree);
         String connections = server + ",name" + depth + "=Connections,name" + (depth + 1) + "=";
         for (Client client : standing.clients) {
@@ -83,32 +87,16 @@ final class ServerBeans {
         return beans;
     }
 
-    private static String role(EnsembleStatus status) {
-        return switch (status.mode()) {
-            case "leader" -> "Leader";
-            case "follower" -> "Follower";
-            case "observer" -> "Observer";
-            default -> "ReadOnlyServer";
-        };
-    }
-
-    private Bean replica(EnsembleServer server) {
-        return new Bean(facts, "One server of the ensemble")
-                .with("Name", String.class, self -> "replica." + server.id())
-                .with("QuorumAddress", String.class, self -> server.address().host() + ":" + server.address().quorumPort())
-                .with("ElectionAddress", String.class, self -> server.address().host() + ":" + server.address().electionPort())
-                .with("ClientAddress", String.class, self -> server.clientPort() < 0 ? "" : server.clientHost() + ":"
-                        + server.clientPort())
-                .with("LearnerType", String.class, self -> server.observer() ? "OBSERVER" : "PARTICIPANT")
-                .with("Leader", boolean.class, self -> !self.ensemble().members().isEmpty()
-                        && self.ensemble().members().get(0) == server.id());
-    }
-
-    private Bean server() {
-        return new Bean(facts, "The server")
+    private Bean<ServerFacts> server() {
+        return new Bean<ServerFacts>(facts::ask, "The server")
                 .with("Version", String.class, self -> Version.full())
                 .with("StartTime", String.class, self -> startTime)
                 .with("ClientPort", String.class, self -> Integer.toString(self.clientPort()))
+                .with("SecureClientPort", String.class, self -> self.config().secureBindAddress() == null ? ""
+                        : Integer.toString(self.config().secureClientPort()))
+                .with("SecureClientAddress", String.class, self -> self.config().secureBindAddress() == null ? ""
+                        : self.config().secureBindAddress().getHostString() + ":" + self.config().secureClientPort())
+                .with("TxnLogElapsedSyncTime", long.class, self -> RoleAttributes.lastMillis(self, "log.flush"))
                 .with("AvgRequestLatency", double.class, self -> self.stats().averageLatencyMillis())
                 .with("MinRequestLatency", long.class, self -> self.stats().minLatencyMillis())
                 .with("MaxRequestLatency", long.class, self -> self.stats().maxLatencyMillis())
@@ -148,8 +136,8 @@ final class ServerBeans {
         return null;
     }
 
-    private Bean tree() {
-        return new Bean(facts, "The znodes")
+    private Bean<ServerFacts> tree() {
+        return new Bean<ServerFacts>(facts::ask, "The znodes")
                 .with("NodeCount", int.class, self -> (int) Math.min(Integer.MAX_VALUE, self.nodeCount()))
                 .with("WatchCount", int.class, self -> (int) Math.min(Integer.MAX_VALUE, self.watchCount()))
                 .with("LastZxid", String.class, self -> "0x" + Long.toHexString(self.lastZxid()))
@@ -157,8 +145,8 @@ final class ServerBeans {
                 .doing("countEphemerals", int.class, self -> (int) self.ephemeralCount());
     }
 
-    private Bean connection(long sessionId) {
-        return new Bean(facts, "A client connection")
+    private Bean<ServerFacts> connection(long sessionId) {
+        return new Bean<ServerFacts>(facts::ask, "A client connection")
                 .with("SourceIP", String.class, self -> of(self, sessionId).remote().getAddress().getHostAddress() + ":"
                         + of(self, sessionId).remote().getPort())
                 .with("SessionId", String.class, self -> "0x" + Long.toHexString(sessionId))
