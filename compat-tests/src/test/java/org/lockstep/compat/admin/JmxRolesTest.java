@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
-import org.lockstep.compat.servers.FreePorts;
+import org.lockstep.wire.door.FreePorts;
 
 /** The beans of an observer and of a read-only server. {@link AdminOfEnsembleTest} compares the other states. */
 @NullMarked

@@ -56,7 +56,7 @@ public final class ZkCli implements AutoCloseable {
 
     /** Runs one command in a process of its own. */
     public static Result once(String connectString, String... command) throws Exception {
-        try (ZkCli cli = start(connectString, command)) {
+        try (ZkCli cli = start("", connectString, command)) {
             cli.in.close();
             return new Result(cli.awaitExit(), cli.rest());
         }
@@ -64,17 +64,23 @@ public final class ZkCli implements AutoCloseable {
 
     /** A session that takes commands until it is closed. */
     static ZkCli session(String connectString, String... options) throws Exception {
-        ZkCli cli = start(connectString, options);
+        return sessionWith("", connectString, options);
+    }
+
+    /** @param jars the class path of another version of ZooKeeper; empty for the usual one */
+    static ZkCli sessionWith(String jars, String connectString, String... options) throws Exception {
+        ZkCli cli = start(jars, connectString, options);
         cli.awaitLine(CONNECTED);
         cli.run("sync /");
         return cli;
     }
 
-    private static ZkCli start(String connectString, String... command) throws IOException {
+    private static ZkCli start(String jars, String connectString, String... command) throws IOException {
         List<String> line = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1", "-Xmx64m", "-Dlogback.configurationFile=" + silentLogging(),
-                "-cp", classPathWithoutJLine(), MAIN_CLASS, "-waitforconnection", "-server", connectString));
+                "-cp", (jars.isEmpty() ? "" : jars + File.pathSeparator) + classPathWithoutJLine(),
+                MAIN_CLASS, "-waitforconnection", "-server", connectString));
         line.addAll(List.of(command));
         return new ZkCli(new ProcessBuilder(line).redirectErrorStream(true).start());
     }

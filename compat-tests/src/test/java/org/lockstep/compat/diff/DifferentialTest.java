@@ -16,6 +16,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.compat.migration.ApacheVersions;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 
 /**
@@ -43,6 +44,7 @@ class DifferentialTest {
 
     private final List<String> reports = new ArrayList<>();
     private int servers = SERVERS;
+    private String apacheJars;
 
     @Test
     void everyProgramShowsTheSameOnBothServers() throws IOException {
@@ -55,10 +57,18 @@ class DifferentialTest {
         runAll(QUICK_PROGRAMS, PROGRAMS - QUICK_PROGRAMS);
     }
 
+    @Tag("release")
+    @Test
+    void theNewestZooKeeperShowsTheSameToo() throws IOException {
+        apacheJars = ApacheVersions.jars(ApacheVersions.NEWEST);
+        runAll(0, PROGRAMS);
+    }
+
     /** The program's sessions are at different servers; what one has answered is synced to the others before they are asked. */
     @Test
     void everyProgramShowsTheSameOnAnEnsemble() throws IOException {
         servers = ENSEMBLE_SERVERS;
+        apacheJars = ApacheVersions.jars(ApacheVersions.NEWEST);
         runAll(0, Math.min(PROGRAMS, ENSEMBLE_PROGRAMS));
     }
 
@@ -87,7 +97,7 @@ class DifferentialTest {
         int ran = 0;
         while (!left.isEmpty() && reports.size() < FAILURES_MAX) {
             // A program that differs may leave the servers unequal, so the next one gets fresh ones.
-            try (ServerPair pair = new ServerPair(profile, CANDIDATE, servers, directory)) {
+            try (ServerPair pair = new ServerPair(profile, CANDIDATE, servers, apacheJars, directory)) {
                 boolean equal = true;
                 while (equal && !left.isEmpty()) {
                     equal = run(pair, left.remove());

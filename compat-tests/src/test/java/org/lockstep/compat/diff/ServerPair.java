@@ -30,15 +30,18 @@ final class ServerPair implements AutoCloseable {
     private Endpoint candidate;
 
     ServerPair(Profile profile, Kind kind, Path directory) throws IOException {
-        this(profile, kind, 1, directory);
+        this(profile, kind, 1, null, directory);
     }
 
-    /** @param servers of the candidate: one, or an ensemble over which the program's sessions are spread */
-    ServerPair(Profile profile, Kind kind, int servers, Path directory) throws IOException {
+    /**
+     * @param servers of the candidate: one, or an ensemble over which the program's sessions are spread
+     * @param apacheJars another version of ZooKeeper; null for the one on the class path
+     */
+    ServerPair(Profile profile, Kind kind, int servers, String apacheJars, Path directory) throws IOException {
         try {
             List<Endpoint> started = onBoth(
-                    () -> start(profile, Kind.APACHE, 1, Files.createTempDirectory(directory, "reference")),
-                    () -> start(profile, kind, servers, Files.createTempDirectory(directory, "candidate")));
+                    () -> start(profile, Kind.APACHE, 1, apacheJars, Files.createTempDirectory(directory, "reference")),
+                    () -> start(profile, kind, servers, apacheJars, Files.createTempDirectory(directory, "candidate")));
             reference = started.get(0);
             candidate = started.get(1);
         } catch (IOException | RuntimeException e) {
@@ -47,8 +50,9 @@ final class ServerPair implements AutoCloseable {
         }
     }
 
-    private static Endpoint start(Profile profile, Kind kind, int servers, Path directory) throws IOException {
-        EnsembleProcesses processes = EnsembleProcesses.standaloneOrEnsemble(kind, servers, directory, profile::configure);
+    private static Endpoint start(Profile profile, Kind kind, int servers, String apacheJars, Path directory) throws IOException {
+        EnsembleProcesses processes = EnsembleProcesses.standaloneOrEnsemble(kind, servers, directory,
+                options -> profile.configure(options.apacheJars(apacheJars)));
         try {
             return new Endpoint(processes.start());
         } catch (IOException | RuntimeException e) {

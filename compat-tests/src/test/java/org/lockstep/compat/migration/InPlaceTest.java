@@ -73,8 +73,10 @@ class InPlaceTest {
                 lockstep.stop();
                 Path back = directory.resolve("back");
                 Exporter.write(lockstep.dataDir(), lockstep.dataDir(), back, Progress.lines(line -> { }));
-                try (ServerProcess newer = new ApacheProcess(options().port(apache.port()).set("dataDir", back.toString())
-                        .jvmFlag("-Dzookeeper.extendedTypesEnabled=true"))) {
+                ServerOptions last = options().port(apache.port()).set("dataDir", back.toString())
+                        .jvmFlag("-Dzookeeper.extendedTypesEnabled=true");
+                try (ServerProcess newer = version.equals(ApacheVersions.NEWEST) ? ApacheVersions.server(version, last)
+                        : new ApacheProcess(last)) {
                     newer.start();
                     awaitConnection(client);
                     TreeText.assertSame(before, TreeText.of(client));

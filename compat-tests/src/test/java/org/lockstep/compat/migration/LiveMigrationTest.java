@@ -66,7 +66,8 @@ class LiveMigrationTest {
 
     @Test
     void clientsGoOnWithTheirSessions() throws Exception {
-        try (TwoEnsembles ensembles = new TwoEnsembles(directory, NODES, old -> old,
+        String jars = ApacheVersions.jars(System.getProperty("live.version", ApacheVersions.NEWEST)); // the other tests have 3.9
+        try (TwoEnsembles ensembles = new TwoEnsembles(directory, NODES, old -> old.apacheJars(jars),
                 young -> IS_MEASURED ? young : InProcessServer.embed(young))) {
             ensembles.start();
             ZooKeeper quiet = TwoEnsembles.connect(ensembles.addresses());

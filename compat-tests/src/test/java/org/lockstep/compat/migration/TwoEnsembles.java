@@ -58,9 +58,9 @@ final class TwoEnsembles implements AutoCloseable {
         String collector = isLarge ? "-Xlog:gc" : "-XX:+UseSerialGC"; // to measure: the one that servers have by default
         String jars = ApacheVersions.jars(VERSION);
         Path old = Files.createDirectories(directory.resolve("apache"));
-        apache = new EnsembleProcesses(Kind.APACHE, SERVERS, Place.LOOPBACK, old, options -> ofOld.apply(options)
+        apache = new EnsembleProcesses(Kind.APACHE, SERVERS, Place.LOOPBACK, old, options -> ofOld.apply(options.apacheJars(jars))
                 .heapMegabytes(heapMegabytes).jvmFlag(compiler).jvmFlag(collector)
-                .jvmFlag("-Dzookeeper.extendedTypesEnabled=true").apacheJars(jars));
+                .jvmFlag("-Dzookeeper.extendedTypesEnabled=true"));
         Path young = Files.createDirectories(directory.resolve("lockstep"));
         lockstep = new EnsembleProcesses(Kind.LOCKSTEP, SERVERS, Place.LOOPBACK, young, options -> {
             int port = FreePorts.next();

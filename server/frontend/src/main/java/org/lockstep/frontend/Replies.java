@@ -119,6 +119,9 @@ final class Replies {
         Audit.answered(write, error, body);
         write.connection.channel.reply(write.xid(), zxid, error, body);
         flushes.replied(write.connection);
+        if (error == ErrorCode.OK) { // as in ZooKeeper, which counts failed reads but not failed writes
+            stats.pipeline().operations.add(write.opcode());
+        }
         record(write, zxid);
     }
 
@@ -141,6 +144,7 @@ final class Replies {
     void readAnswered(Request read, long zxid) {
         record(read, zxid);
         stats.pipeline().readAnswered();
+        stats.pipeline().operations.add(read.opcode());
         int bodyBytes = read.connection.channel.stats().lastReplyBytes - REPLY_HEADER_BYTES;
         if (bodyBytes > 0) { // a failed read has no body, and may name any path
             stats.pipeline().readBytes.add(read.opcode(), read.buffer(), read.offset(), read.length(), bodyBytes);

@@ -33,6 +33,7 @@ import org.lockstep.state.AclList;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.journal.Journal;
 import org.lockstep.state.machine.StateMachine;
+import org.lockstep.state.tree.TtlCounts;
 import org.lockstep.state.watches.WatchCursor;
 import org.lockstep.store.StateStore;
 import org.lockstep.wire.ErrorCode;
@@ -160,6 +161,11 @@ final class LiveServerFacts implements ServerFacts {
     @Override
     public long nodeCount() {
         return state.nodeCount();
+    }
+
+    @Override
+    public TtlCounts ttlCounts() {
+        return state.ttlCounts();
     }
 
     @Override

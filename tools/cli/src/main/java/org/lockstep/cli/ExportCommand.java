@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         name = "export",
         header = "Convert a stopped Lockstep server's data for ZooKeeper.",
         description =
-                "Writes TARGET/version-2, from which Apache ZooKeeper 3.9 starts. For an ensemble, copy version-2 to each server.",
+                "Writes TARGET/version-2, from which Apache ZooKeeper 3.9 or 3.10 starts. For an ensemble, copy version-2 to each server.",
         exitCodeList = {"0:Success.", "2:Invalid arguments.", "17:The export failed."},
         footer = "See docs/migration.md.")
 final class ExportCommand extends Tool {

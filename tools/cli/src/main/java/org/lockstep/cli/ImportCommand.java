@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         name = "import",
         header = "Convert a stopped ZooKeeper server's data for Lockstep.",
         description =
-                "Creates a data directory for a standalone server from the files of ZooKeeper 3.4 to 3.9. ZooKeeper's files are not changed.",
+                "Creates a data directory for a standalone server from the files of ZooKeeper 3.4 to 3.10. ZooKeeper's files are not changed.",
         exitCodeList = {"0:Success.", "2:Invalid arguments.", "17:The data is damaged, in use or cannot be written."},
         footer = "See docs/migration.md.")
 final class ImportCommand extends Tool {

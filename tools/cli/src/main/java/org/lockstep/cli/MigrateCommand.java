@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "       ${COMMAND-FULL-NAME} status|cutover|cancel --server HOST:PORT [OPTIONS]"
         },
         description =
-                "An empty Lockstep ensemble copies and follows ZooKeeper 3.5 to 3.9, then takes over its clients and their sessions.",
+                "An empty Lockstep ensemble copies and follows ZooKeeper 3.5 to 3.10, then takes over its clients and their sessions.",
         exitCodeList = {
             "0:Success. For status, following with equal trees.",
             "1:For status, following, but the trees have not been compared.",

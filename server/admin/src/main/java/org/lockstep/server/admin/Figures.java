@@ -30,7 +30,8 @@ public final class Figures {
             Figure.alias("election_time", Kind.SUMMARY, "view.change", "Time without service before each new view")),
             ReplicationMetrics.ALIASES.stream()).toList();
     private static final Set<String> ALIASED = ALIASES.stream().map(Figure::metric).collect(Collectors.toSet());
-    private static final List<Figure> ASKED = Stream.of(AskedFigures.ALL, PipelineMetrics.ALL, ReplicationMetrics.ASKED, ZeroMetrics.ALL)
+    private static final List<Figure> ASKED = Stream.of(AskedFigures.ALL, PipelineMetrics.ALL, OperationMetrics.ALL,
+            ReplicationMetrics.ASKED, ZeroMetrics.ALL)
             .flatMap(List::stream).toList();
 
     private static final Map<String, Figure> METERS = meters(

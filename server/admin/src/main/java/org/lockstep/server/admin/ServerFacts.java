@@ -15,6 +15,7 @@ import org.lockstep.state.AclList;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.journal.Journal;
 import org.lockstep.state.machine.StateMachine;
+import org.lockstep.state.tree.TtlCounts;
 import org.lockstep.state.watches.WatchCursor;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
@@ -87,6 +88,8 @@ public interface ServerFacts {
     long nodeCount();
 
     long ephemeralCount();
+
+    TtlCounts ttlCounts();
 
     /** Bytes of paths and data of all znodes. */
     long approximateDataBytes();

@@ -89,9 +89,11 @@ public final class SettingsText {
             values.put(key, System.getProperty(key, "<NA>"));
         }
         Runtime runtime = Runtime.getRuntime();
-        values.put("os.memory.free", megabytes(runtime.freeMemory()));
-        values.put("os.memory.max", megabytes(runtime.maxMemory()));
-        values.put("os.memory.total", megabytes(runtime.totalMemory()));
+        for (String prefix : List.of("os", "jvm")) { // ZooKeeper 3.10 has renamed them
+            values.put(prefix + ".memory.free", megabytes(runtime.freeMemory()));
+            values.put(prefix + ".memory.max", megabytes(runtime.maxMemory()));
+            values.put(prefix + ".memory.total", megabytes(runtime.totalMemory()));
+        }
         return values;
     }
 

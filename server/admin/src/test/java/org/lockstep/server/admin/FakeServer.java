@@ -20,6 +20,7 @@ import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.AclList;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.journal.Journal;
+import org.lockstep.state.tree.TtlCounts;
 import org.lockstep.state.watches.WatchCursor;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
@@ -132,6 +133,11 @@ public final class FakeServer implements ServerFacts {
     @Override
     public long nodeCount() {
         return 5;
+    }
+
+    @Override
+    public TtlCounts ttlCounts() {
+        return new TtlCounts();
     }
 
     @Override

@@ -204,9 +204,9 @@ class FourLetterWordsTest {
         assertEquals("Environment:", lines.get(0));
         assertEquals(List.of("zookeeper.version", "host.name", "java.version", "java.vendor", "java.home", "java.class.path",
             "java.library.path", "java.io.tmpdir", "java.compiler", "os.name", "os.arch", "os.version", "user.name", "user.home",
-            "user.dir", "os.memory.free", "os.memory.max", "os.memory.total"),
+            "user.dir", "os.memory.free", "os.memory.max", "os.memory.total", "jvm.memory.free", "jvm.memory.max", "jvm.memory.total"),
             lines.stream().skip(1).map(line -> line.substring(0, line.indexOf('='))).toList());
-        assertTrue(lines.get(lines.size() - 1).matches("os.memory.total=\\d+MB"), lines.get(lines.size() - 1));
+        assertTrue(lines.get(lines.size() - 1).matches("jvm.memory.total=\\d+MB"), lines.get(lines.size() - 1));
     }
 
     @Test

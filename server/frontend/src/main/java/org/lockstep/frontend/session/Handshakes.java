@@ -164,6 +164,7 @@ public final class Handshakes {
             connection.channel.close();
             return;
         }
+        connection.pipelineStats().operations.addSession();
         begin(connection, new LocalSession(sessionId, timeoutMillis, 0, clock.nowMillis()), submittedNanos);
     }
 

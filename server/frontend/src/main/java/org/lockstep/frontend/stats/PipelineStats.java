@@ -40,6 +40,7 @@ public final class PipelineStats {
     public final Summary connectionsPerDelivery = new Summary();
     public final Summary closeSessionMillis = new Summary();
 
+    public final OperationCounts operations = new OperationCounts();
     public final WatchStats watches = new WatchStats();
     public final NamespaceBytes readBytes = new NamespaceBytes();
     public final NamespaceBytes writtenBytes = new NamespaceBytes();

@@ -56,6 +56,7 @@ import org.lockstep.state.tree.NodeStore;
 import org.lockstep.state.tree.Opening;
 import org.lockstep.state.tree.Quotas;
 import org.lockstep.state.tree.Tree;
+import org.lockstep.state.tree.TtlCounts;
 import org.lockstep.state.watches.EventReplay;
 import org.lockstep.state.watches.Events;
 import org.lockstep.state.watches.WatchCursor;
@@ -646,6 +647,10 @@ public final class StateMachine {
     /** Length of all paths (in characters) and all data (in bytes). */
     public long approximateDataSize() {
         return store.dataBytes;
+    }
+
+    public TtlCounts ttlCounts() {
+        return store.ttlCounts;
     }
 
     public int ephemeralCount() {

@@ -34,6 +34,7 @@ public final class NodeStore {
     public final Digest digest = new Digest();
     /** While another ensemble has the say: the digest to compare with its own. */
     public SourceDigest sourceDigest;
+    public final TtlCounts ttlCounts = new TtlCounts();
     private final UndoLog undo = new UndoLog();
 
     private TableChanges changes = new TableChanges();
@@ -93,6 +94,12 @@ public final class NodeStore {
         digest.add(entry.path, to);
         if (sourceDigest != null) {
             sourceDigest.changed(entry.path, from, to);
+        }
+        if ((from == null) != (to == null) && Owner.isTtl(from == null ? to.owner : from.owner)) {
+            ttlCounts.add(from == null);
+            if (!recording) {
+                ttlCounts.commit();
+            }
         }
         apply(entry, from, to, parent);
         return from;
@@ -200,12 +207,14 @@ public final class NodeStore {
 
     public void commit() {
         recording = false;
+        ttlCounts.commit();
         undo.clear();
     }
 
     /** False when the turn has ended before all was taken back: it is to be called again. */
     public boolean rollBack(Turn turn) {
         recording = false;
+        ttlCounts.rollBack();
         digest.reset(digestBefore);
         return undo.unwind(this::restore, turn);
     }
