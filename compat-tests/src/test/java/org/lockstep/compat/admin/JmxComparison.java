@@ -29,7 +29,7 @@ final class JmxComparison {
             "nonVotingFollowerInfo",
             "disableDigest");
     /** These attributes have equal values too, in equally configured servers. */
-    private static final String EQUAL = "State|QuorumSize|Leader|LearnerType|PartOfEnsemble|ElectionType|ConfigVersion"
+    private static final String EQUAL = "State|QuorumSize|LearnerType|PartOfEnsemble|ElectionType|ConfigVersion"
             + "|(Init|Sync)Limit|TickTime|M..SessionTimeout|Max.*Cnxns.*|SslQuorum|PortUnification|DigestEnabled"
             + "|Connection.*|RequestThrottle(Limit|DropStale)|RequestStale.*|ThrottledOpWaitTime|LargeRequest.*"
             + "|SecureClient.*|JuteMaxBufferSize|PendingRevalidationCount";
@@ -54,6 +54,9 @@ final class JmxComparison {
     /** The type of each attribute and operation, by bean and name. */
     private static Map<String, String> describe(Jmx jmx, int serverId) throws Exception {
         Map<String, String> members = new TreeMap<>();
+        // During an election, ZooKeeper still names the leader that it has lost.
+        boolean hasLeader = jmx.all().keySet().stream().noneMatch(name -> name.contains("LeaderElection"));
+        String equal = EQUAL + (hasLeader ? "|Leader" : "");
         for (Map.Entry<String, ObjectName> bean : jmx.all().entrySet()) {
             if (bean.getKey().contains(MISSING_BEANS)) {
                 continue;
@@ -62,12 +65,12 @@ final class JmxComparison {
             if (name.matches(".*replica\\.\\d")) {
                 name = name.replaceAll("\\d$", "")
                         + jmx.beans().getAttribute(bean.getValue(), "LearnerType")
-                        + jmx.beans().getAttribute(bean.getValue(), "Leader");
+                        + (hasLeader ? jmx.beans().getAttribute(bean.getValue(), "Leader") : "");
             }
             MBeanInfo info = jmx.beans().getMBeanInfo(bean.getValue());
             for (MBeanAttributeInfo attribute : info.getAttributes()) {
                 Object value = jmx.beans().getAttribute(bean.getValue(), attribute.getName());
-                Object shown = attribute.getName().matches(EQUAL) ? value : value.getClass();
+                Object shown = attribute.getName().matches(equal) ? value : value.getClass();
                 members.put(name + " " + attribute.getName(), attribute.getType() + " " + shown);
             }
             for (MBeanOperationInfo operation : info.getOperations()) {

@@ -108,6 +108,7 @@ class NewestMetricsTest extends BothServersFixture {
         client.multi(List.of(Op.getData("/p"), Op.getChildren("/p")));
         client.addWatch("/b", watcher, AddWatchMode.PERSISTENT);
         client.removeWatches("/b", watcher, Watcher.WatcherType.Any, false);
+        client.addWatch("/b", watcher, AddWatchMode.PERSISTENT);
         client.removeAllWatches("/b", Watcher.WatcherType.Any, false);
     }
 }

@@ -33,7 +33,8 @@ class NewestClientTest {
 
             SERVER.server().stop();
             SERVER.server().start();
-            cli.awaitLine(ZkCli.CONNECTED);
+            Await.until("the client is back", () -> SERVER.server().word("wchp").contains(root + "/a"));
+            cli.run("sync /");
 
             cli.expect("ls /a", "[e-0000000000]");
             cli.expect("get /private", "secret");
