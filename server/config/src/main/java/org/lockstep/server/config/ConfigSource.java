@@ -246,6 +246,9 @@ final class ConfigSource {
                 given.add(setting);
             }
         }
+        // For these, -1 asks for the default.
+        given.removeIf(setting -> (setting == Setting.MIN_SESSION_TIMEOUT || setting == Setting.MAX_SESSION_TIMEOUT)
+            && "-1".equals(peek(setting.key)));
         return given;
     }
 

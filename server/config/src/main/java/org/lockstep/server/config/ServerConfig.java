@@ -127,7 +127,8 @@ public final class ServerConfig {
      * What the file says by now, for a server that runs with this configuration: settings that are {@link Setting#live} take
      * effect, the others stay. Changes neither of the two.
      */
-    public ConfigChange changeTo(ServerConfig read) {
+    public ConfigChange changeTo(ServerConfig file) {
+        ServerConfig read = file.tickTimeMillis() == tickTimeMillis() ? file : file.withTimeoutsOf(tickTimeMillis());
         Map<Setting, Object> merged = new EnumMap<>(values);
         List<String> lines = new ArrayList<>();
         RestartNeeds restart = new RestartNeeds(this, read);
@@ -147,6 +148,20 @@ public final class ServerConfig {
         }
         read.warnings.stream().filter(line -> !warnings.contains(line)).forEach(lines::add);
         return new ConfigChange(new ServerConfig(merged, read.given, ensemble, notices, read.warnings, exportedKeys), lines);
+    }
+
+    /** With the default session timeouts of another {@code tickTime}, as far as the given ones allow. */
+    private ServerConfig withTimeoutsOf(int tickMillis) {
+        Map<Setting, Object> changed = new EnumMap<>(values);
+        boolean hasMin = given.contains(Setting.MIN_SESSION_TIMEOUT);
+        boolean hasMax = given.contains(Setting.MAX_SESSION_TIMEOUT);
+        if (!hasMin) {
+            changed.put(Setting.MIN_SESSION_TIMEOUT, Math.min(2 * tickMillis, hasMax ? maxSessionTimeoutMillis() : Integer.MAX_VALUE));
+        }
+        if (!hasMax) {
+            changed.put(Setting.MAX_SESSION_TIMEOUT, Math.max(20 * tickMillis, hasMin ? minSessionTimeoutMillis() : 0));
+        }
+        return new ServerConfig(changed, given, ensemble, notices, warnings, exportedKeys);
     }
 
     /** Ports that speak TLS do so until a restart, so they keep their keys when the file no longer has usable ones. */

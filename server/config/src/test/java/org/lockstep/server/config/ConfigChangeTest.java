@@ -39,6 +39,27 @@ class ConfigChangeTest {
     }
 
     @Test
+    void sessionTimeoutsFollowTheTickTimeThatStays() throws ConfigException {
+        ServerConfig running = read("tickTime=2000");
+        for (String limit : List.of("maxClientCnxns=60", "maxSessionTimeout=-1")) {
+            ConfigChange change = running.changeTo(read("tickTime=500", limit));
+            assertEquals(List.of("tickTime stays 2000: 500 needs a restart"), change.lines());
+            assertEquals(4000, change.config().minSessionTimeoutMillis());
+            assertEquals(40_000, change.config().maxSessionTimeoutMillis());
+        }
+        assertEquals(10_000, running.changeTo(read("tickTime=500", "maxSessionTimeout=10000")).config().maxSessionTimeoutMillis());
+        assertEquals(40_000, read("tickTime=2000", "maxSessionTimeout=9000").changeTo(read("tickTime=500")).config()
+            .maxSessionTimeoutMillis());
+    }
+
+    @Test
+    void aDefaultSessionTimeoutNeverCrossesAGivenOne() throws ConfigException {
+        ServerConfig running = read("tickTime=2000");
+        assertEquals(1500, running.changeTo(read("tickTime=500", "maxSessionTimeout=1500")).config().minSessionTimeoutMillis());
+        assertEquals(50_000, running.changeTo(read("tickTime=5000", "minSessionTimeout=50000")).config().maxSessionTimeoutMillis());
+    }
+
+    @Test
     void credentialsAreNotShown() throws ConfigException {
         ConfigChange change = read("DigestAuthenticationProvider.superDigest=super:a")
             .changeTo(read("DigestAuthenticationProvider.superDigest=super:b"));
