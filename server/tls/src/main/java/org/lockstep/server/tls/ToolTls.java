@@ -1,7 +1,6 @@
 package org.lockstep.server.tls;
 
 import java.io.IOException;
-import java.io.StringReader;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -19,6 +18,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.server.config.ClientProperties;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.wire.ClientText;
 import org.lockstep.wire.Dialer;
@@ -82,7 +82,7 @@ public final class ToolTls {
             if (file.isEmpty()) {
                 settings.putAll(System.getProperties());
             } else {
-                settings.load(new StringReader(TextFiles.read(Path.of(file))));
+                settings.putAll(ClientProperties.parse(VARIABLE + "=" + file, TextFiles.read(Path.of(file))));
             }
         } catch (IOException | IllegalArgumentException e) {
             String reason = e instanceof IOException io ? IoErrors.reason(io) : e.getMessage();
