@@ -119,6 +119,18 @@ class AdvisoriesTest {
         assertEquals(2, client.multi(List.of(half, half)).size());
     }
 
+    /** As in ZooKeeper, which counts the length of a Java string. */
+    @Test
+    void aNameCountsInCharacters() throws Exception {
+        ZooKeeper client = SERVER.client();
+        String root = SERVER.newRoot("characters");
+        create(client, root + "/" + "\u00e9\u4e2d".repeat((MAX_RESPONSE_BYTES - Integer.BYTES) / 2), null);
+        assertEquals(1, client.multi(List.of(Op.getChildren(root))).size());
+
+        create(client, root + "/a", null);
+        assertRefused(client, List.of(Op.getChildren(root)));
+    }
+
     /** CVE-2026-100302. */
     @Test
     void aListingThatWouldBeStreamedCountsAgainstAConfiguredLimit() throws Exception {

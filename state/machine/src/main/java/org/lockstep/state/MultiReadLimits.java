@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys {@code multiRead.maxOps} and {@code multiRead.maxResponseBytes}. A limit below 1 is none.
  *
- * @param maxResponseBytes as in ZooKeeper, it counts only data, and each child's name with its length field
+ * @param maxResponseBytes as in ZooKeeper, it counts only data, and each child's characters and length field
  */
 @NullMarked
 public record MultiReadLimits(int maxOps, int maxResponseBytes) {
@@ -23,6 +23,15 @@ public record MultiReadLimits(int maxOps, int maxResponseBytes) {
                     + " bytes; read fewer znodes at once, or raise multiRead.maxResponseBytes";
         }
         return null;
+    }
+
+    /** By how much a name in UTF-8 is longer than it counts. A name has no characters outside the basic plane. */
+    public static int uncountedBytes(byte[] bytes, int from, int to) {
+        int continuations = 0;
+        for (int i = from; i < to; i++) {
+            continuations += (bytes[i] & 0xc0) == 0x80 ? 1 : 0;
+        }
+        return continuations;
     }
 
     /** The default spares a small response with a few listings of any size, because earlier releases answered that. */

@@ -1,5 +1,8 @@
 package org.lockstep.state.requests;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.state.MultiReadLimits;
 import org.lockstep.state.acl.Identities;
@@ -27,6 +30,8 @@ final class MultiReads {
     private static final int LISTING_OVERHEAD_BYTES = 9 + Integer.BYTES;
     /** What the result of a getData takes besides the data: its header, the length and the Stat. */
     private static final int DATA_OVERHEAD_BYTES = LISTING_OVERHEAD_BYTES + 68;
+
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     private final Reads reads;
     private final FilteredLists filteredLists;
@@ -63,6 +68,9 @@ final class MultiReads {
             }
             int overhead = part.opcode == OpCode.GET_DATA ? DATA_OVERHEAD_BYTES : LISTING_OVERHEAD_BYTES;
             responseBytes += Math.max(0, out.length() - partStart - overhead);
+            if (part.opcode == OpCode.GET_CHILDREN && limits.maxResponseBytes() > 0) {
+                responseBytes -= uncountedBytes(out, partStart + overhead);
+            }
             String refusal = limits.refusal(number + 1, responseBytes);
             if (refusal != null) {
                 throw new MultiReadLimitException(refusal);
@@ -79,6 +87,19 @@ final class MultiReads {
         }
         writeEnd(out);
         return ErrorCode.OK;
+    }
+
+    /** @param start where the names begin that end {@code out}, each after its length */
+    private static int uncountedBytes(JuteWriter out, int start) {
+        byte[] bytes = out.array();
+        int uncounted = 0;
+        int next = start;
+        while (next < out.length()) {
+            int name = next + Integer.BYTES;
+            next = name + (int) INT.get(bytes, next);
+            uncounted += MultiReadLimits.uncountedBytes(bytes, name, next);
+        }
+        return uncounted;
     }
 
     /** Decodes the next part into {@code part}. Returns false at the end of the multiRead. */

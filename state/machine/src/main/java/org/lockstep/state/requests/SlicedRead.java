@@ -100,7 +100,9 @@ final class SlicedRead implements ReplyPart {
                 return false;
             }
             length += head.length() + (body == null ? 0 : body.length()) + tail.length();
-            responseBytes += body == null ? 0 : body.length() - (body instanceof SnapshotListing ? Integer.BYTES : 0);
+            if (body != null) {
+                responseBytes += body instanceof SnapshotListing listing ? listing.countedBytes() : body.length();
+            }
             endPart();
             refusal = plan.limits.refusal(++measuredOps, responseBytes);
             if (refusal != null) {

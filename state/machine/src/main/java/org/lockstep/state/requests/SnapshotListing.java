@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.state.MultiReadLimits;
 import org.lockstep.state.Node;
 import org.lockstep.state.Owner;
 import org.lockstep.state.Turn;
@@ -25,6 +26,7 @@ final class SnapshotListing implements ReplyPart {
 
     private int count;
     private long length = Integer.BYTES;
+    private long countedBytes;
     private boolean readable = true;
     private boolean countWritten;
 
@@ -42,6 +44,11 @@ final class SnapshotListing implements ReplyPart {
         return filter != ReadRequest.ALL;
     }
 
+    /** What counts against the {@link MultiReadLimits}, once it is measured. */
+    long countedBytes() {
+        return countedBytes;
+    }
+
     /** A filter needs READ on every child. */
     boolean isReadable() {
         return readable;
@@ -53,6 +60,7 @@ final class SnapshotListing implements ReplyPart {
             if (passes(name, turn)) {
                 count += isFiltered() ? 1 : 0;
                 length += Integer.BYTES + name.length;
+                countedBytes += Integer.BYTES + name.length - MultiReadLimits.uncountedBytes(name, 0, name.length);
             }
         });
     }

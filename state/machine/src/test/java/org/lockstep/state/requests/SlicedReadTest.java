@@ -242,16 +242,16 @@ class SlicedReadTest {
         assertEquals(0, rig.machine.watchCount());
     }
 
-    /** The response counts 100 bytes of data and 7 for the child's name. */
+    /** The response counts 100 bytes of data and 7 for the child's name, whose three characters take six bytes. */
     private byte[] zooKeeperRequest() {
         rig.create("/a", "x".repeat(100));
-        rig.create("/a/one", null);
+        rig.create("/a/\u00f6n\u4e2d", null);
         rig.create("/closed", "secret", everybody(Perms.ADMIN), 0);
         return multi(List.of(
                         read(OpCode.GET_DATA, "/a", true),
                         read(OpCode.GET_CHILDREN, "/a", true),
-                        read(OpCode.GET_DATA, "/a/one", false),
-                        read(OpCode.GET_CHILDREN, "/a/one", false),
+                        read(OpCode.GET_DATA, "/a/\u00f6n\u4e2d", false),
+                        read(OpCode.GET_CHILDREN, "/a/\u00f6n\u4e2d", false),
                         read(OpCode.GET_DATA, "/closed", false),
                         read(OpCode.GET_CHILDREN, "/missing", false)))
                 .body();
