@@ -41,3 +41,10 @@ dpkg --install /given/lockstep_*.deb
 [[ $(main_pid) != "$pid" ]]
 for path in /first /second; do run_java Load verify $ADDRESS $path $ZNODES; done
 say the data has survived
+
+say policy-rc.d forbids the stop at a removal
+pid=$(main_pid)
+printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
+chmod +x /usr/sbin/policy-rc.d
+dpkg --remove lockstep
+kill -0 "$pid"
