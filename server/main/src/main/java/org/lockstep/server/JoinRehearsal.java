@@ -58,7 +58,9 @@ final class JoinRehearsal implements JoinWarmUp.Rehearsal {
     /** The start script adds flags only for a tight limit. */
     private static boolean hasResources() {
         ResourceLimits limits = ResourceLimits.ofThisProcess();
-        return Runtime.getRuntime().maxMemory() >= HEAP_BYTES_MIN
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        return heapBytes >= HEAP_BYTES_MIN
+                && limits.hasRoomToWarmUp(heapBytes)
                 && limits.millicores() >= MILLICORES_MIN
                 && limits.flags().isEmpty();
     }

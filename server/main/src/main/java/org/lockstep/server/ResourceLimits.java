@@ -14,6 +14,11 @@ import org.jspecify.annotations.NullMarked;
 public record ResourceLimits(long millicores, long mebibytes, String flags) {
     static final long UNLIMITED = Long.MAX_VALUE;
 
+    /** What a server needs beside its heap and the collector's tables, as in bin/jvm.bash. */
+    private static final long NATIVE_MEBIBYTES = 128;
+    /** The scratch servers' buffers and threads, and their files, which count if they are in a tmpfs. */
+    private static final long WARM_UP_MEBIBYTES = 96;
+
     public static ResourceLimits ofThisProcess() {
         return new ResourceLimits(
                 Long.getLong("lockstep.limits.millicores", UNLIMITED),
@@ -26,6 +31,12 @@ public record ResourceLimits(long millicores, long mebibytes, String flags) {
         return millicores == UNLIMITED && mebibytes == UNLIMITED
                 ? Optional.empty()
                 : Optional.of(amounts() + "; JVM flags added: " + (flags.isEmpty() ? "none" : flags));
+    }
+
+    /** Whether the memory limit has room for a {@link WarmUp} beside a full heap of this size. */
+    boolean hasRoomToWarmUp(long heapBytes) {
+        long heap = heapBytes >> 20;
+        return heap + heap / 16 + NATIVE_MEBIBYTES + WARM_UP_MEBIBYTES <= mebibytes;
     }
 
     String amounts() {
