@@ -23,7 +23,6 @@
       <!-- Native code for macOS, which the server does not use. -->
       <exclusions>
         <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-kqueue</artifactId></exclusion>
-        <exclusion><groupId>io.netty</groupId><artifactId>netty-resolver-dns-native-macos</artifactId></exclusion>
       </exclusions>
     </dependency>
     <dependency>

@@ -57,6 +57,17 @@ class PackageContentsTest {
     }
 
     @Test
+    void nettyComesWithoutProtocolsThatLockstepDoesNotSpeak() {
+        for (Archive installation : installations()) {
+            List<String> extras = installation.jars().keySet().stream()
+                    .filter(jar -> jar.matches("netty-(codec|handler|resolver)-\\D.*"))
+                    .map(jar -> jar.replaceFirst("-\\d.*", ""))
+                    .toList();
+            assertEquals(List.of("netty-codec-base", "netty-codec-compression", "netty-codec-http"), extras);
+        }
+    }
+
+    @Test
     void theChangelogIsShipped() throws IOException {
         for (Archive installation : installations()) {
             assertEquals(Files.readString(Build.ROOT.resolve("CHANGELOG.md")), installation.text("CHANGELOG.md"));
