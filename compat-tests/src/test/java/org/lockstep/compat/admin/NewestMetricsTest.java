@@ -59,6 +59,7 @@ class NewestMetricsTest extends BothServersFixture {
         write(client);
         read(client);
         client.getTestable().closeSocket();
+        client.addAuthInfo("ip", new byte[0]); // counts nowhere, and makes the client notice before its next ping
         Await.until("the watches are restored", () -> counts(server).getOrDefault("zk_op_count_set_watches", 0L) > 0);
         client.close();
 

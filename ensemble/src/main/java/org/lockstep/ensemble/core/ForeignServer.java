@@ -11,4 +11,5 @@ import org.jspecify.annotations.Nullable;
  * @param origin names the data with which that ensemble began to grow from one server; null if it has not said
  */
 @NullMarked
-public record ForeignServer(int serverId, @Nullable UUID ensembleId, @Nullable String origin) {}
+public record ForeignServer(
+        int serverId, @Nullable UUID ensembleId, @Nullable String origin) {}

@@ -79,13 +79,16 @@ final class WarmUp {
             LOG.warn("Too little disk space to warm up in {}, so clients will wait longer", directory);
             return false;
         }
-        return ResourceLimits.ofThisProcess().hasRoomToWarmUp(Runtime.getRuntime().maxMemory()) || !isInMemory(directory);
+        return ResourceLimits.ofThisProcess()
+                        .hasRoomToWarmUp(Runtime.getRuntime().maxMemory())
+                || !isInMemory(directory);
     }
 
     /** Such files count against the memory limit, and the kernel cannot evict them. */
     private static boolean isInMemory(Path directory) {
         try {
-            return List.of("tmpfs", "ramfs").contains(Files.getFileStore(directory).type());
+            return List.of("tmpfs", "ramfs")
+                    .contains(Files.getFileStore(directory).type());
         } catch (IOException unknown) {
             return true;
         }

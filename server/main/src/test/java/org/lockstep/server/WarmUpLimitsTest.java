@@ -20,7 +20,8 @@ class WarmUpLimitsTest {
     @ParameterizedTest
     @CsvSource({"200, 340, false", "200, 400, false", "200, 448, true", "256, 512, true", "1024, 2048, true"})
     void theLimitMustCoverTheScratchServersAndTheirFiles(long heapMebibytes, long limit, boolean fits) {
-        assertEquals(fits, new ResourceLimits(ResourceLimits.UNLIMITED, limit, "").hasRoomToWarmUp(heapMebibytes << 20));
+        assertEquals(
+                fits, new ResourceLimits(ResourceLimits.UNLIMITED, limit, "").hasRoomToWarmUp(heapMebibytes << 20));
     }
 
     @Test

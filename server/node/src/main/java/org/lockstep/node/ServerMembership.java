@@ -384,7 +384,9 @@ final class ServerMembership {
             core.handle(new Input.Adopt(newest));
         }
         guard = null;
-        if (found.decided() == null && found.applied().position().equals(Position.START) && configured.bootstrapWaitMillis() > 0) {
+        if (found.decided() == null
+                && found.applied().position().equals(Position.START)
+                && configured.bootstrapWaitMillis() > 0) {
             guard = new FoundingGuard(configured, expected, files, joined);
             guard.prepare(core, trusted);
         }

@@ -31,7 +31,8 @@ final class FirstViewWait {
                 + " are missing"
                 + (present.isEmpty() ? ". Start them now (in Kubernetes, with podManagementPolicy: Parallel)" : "")
                 + (expected > majority
-                        ? ". If the missing servers have no data, you can set bootstrap.expect=" + majority + " on every server"
+                        ? ". If the missing servers have no data, you can set bootstrap.expect=" + majority
+                                + " on every server"
                         : "");
     }
 }

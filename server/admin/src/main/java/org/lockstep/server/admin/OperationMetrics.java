@@ -25,9 +25,24 @@ final class OperationMetrics {
                     "Requests of this kind that this server has answered. A failed write counts only if it is a multi",
                     server -> server.stats().pipeline().operations.of(operation)));
         }
-        all.add(Figure.asked("op_count_total", COUNTER, "requests", "The sum of those requests", server -> server.stats().pipeline().operations.total()));
-        all.add(Figure.asked("ttl_node_created_count", COUNTER, "znodes", "TTL znodes created", server -> server.ttlCounts().created()));
-        all.add(Figure.asked("ttl_node_deleted_count", COUNTER, "znodes", "TTL znodes deleted or expired", server -> server.ttlCounts().deleted()));
+        all.add(Figure.asked(
+                "op_count_total",
+                COUNTER,
+                "requests",
+                "The sum of those requests",
+                server -> server.stats().pipeline().operations.total()));
+        all.add(Figure.asked(
+                "ttl_node_created_count",
+                COUNTER,
+                "znodes",
+                "TTL znodes created",
+                server -> server.ttlCounts().created()));
+        all.add(Figure.asked(
+                "ttl_node_deleted_count",
+                COUNTER,
+                "znodes",
+                "TTL znodes deleted or expired",
+                server -> server.ttlCounts().deleted()));
         return List.copyOf(all);
     }
 }

@@ -62,8 +62,14 @@ final class PeerBeans implements Bean.Source<PeerState> {
 
     private Bean<PeerState> quorum() {
         return new Bean<>(this, "The ensemble as seen by this server")
-                .with("Name", String.class, state -> "ReplicatedServer_id" + ensemble(state).myId())
-                .with("QuorumSize", int.class, state -> ensemble(state).voterIds().size())
+                .with(
+                        "Name",
+                        String.class,
+                        state -> "ReplicatedServer_id" + ensemble(state).myId())
+                .with(
+                        "QuorumSize",
+                        int.class,
+                        state -> ensemble(state).voterIds().size())
                 .with("InitLimit", int.class, state -> ensemble(state).initLimitTicks())
                 .with("SyncLimit", int.class, state -> ensemble(state).syncLimitTicks())
                 .with("SslQuorum", boolean.class, state -> {
@@ -80,7 +86,8 @@ final class PeerBeans implements Bean.Source<PeerState> {
 
     private Bean<PeerState> election() {
         String began = new Date().toString();
-        return new Bean<>(this, "This server is waiting for a majority").with("StartTime", String.class, state -> began);
+        return new Bean<>(this, "This server is waiting for a majority")
+                .with("StartTime", String.class, state -> began);
     }
 
     /** A reconfig may change the server's line while the bean exists. */
@@ -93,9 +100,15 @@ final class PeerBeans implements Bean.Source<PeerState> {
         return new Bean<>(this, "One server of the ensemble")
                 .with("Name", String.class, state -> "replica." + server.id())
                 .with("QuorumAddress", String.class, state -> addresses(current(state, server), Address::quorumPort))
-                .with("ElectionAddress", String.class, state -> addresses(current(state, server), Address::electionPort))
+                .with(
+                        "ElectionAddress",
+                        String.class,
+                        state -> addresses(current(state, server), Address::electionPort))
                 .with("ClientAddress", String.class, state -> clientAddress(current(state, server)))
-                .with("LearnerType", String.class, state -> current(state, server).observer() ? "OBSERVER" : "PARTICIPANT")
+                .with(
+                        "LearnerType",
+                        String.class,
+                        state -> current(state, server).observer() ? "OBSERVER" : "PARTICIPANT")
                 .with("Leader", boolean.class, state -> state.leaderId() == server.id());
     }
 
@@ -104,13 +117,17 @@ final class PeerBeans implements Bean.Source<PeerState> {
                 .with("ClientAddress", String.class, PeerBeans::ownClientAddress)
                 .with("State", String.class, PeerState::state)
                 .with("StartTime", String.class, state -> startTime)
-                .with("Tick", int.class, state -> (int) (state.leaderMillis() / state.config().tickTimeMillis()))
+                .with("Tick", int.class, state ->
+                        (int) (state.leaderMillis() / state.config().tickTimeMillis()))
                 .with("TickTime", int.class, state -> state.config().tickTimeMillis())
                 .with("InitLimit", int.class, state -> ensemble(state).initLimitTicks())
                 .with("SyncLimit", int.class, state -> ensemble(state).syncLimitTicks())
                 .with("MinSessionTimeout", int.class, state -> state.config().minSessionTimeoutMillis())
                 .with("MaxSessionTimeout", int.class, state -> state.config().maxSessionTimeoutMillis())
-                .with("MaxClientCnxnsPerHost", int.class, state -> state.config().maxClientCnxns())
+                .with(
+                        "MaxClientCnxnsPerHost",
+                        int.class,
+                        state -> state.config().maxClientCnxns())
                 .with("MaxCnxns", int.class, state -> state.config().maxCnxns())
                 .with("ElectionType", int.class, state -> ELECTION_TYPE)
                 .with("ConfigVersion", long.class, state -> ensemble(state).version())

@@ -29,7 +29,11 @@ record PeerState(ServerConfig config, int clientPort, String mode, int leaderId,
                 ? millis
                 : 0;
         return new PeerState(
-                self.config(), self.clientPort(), self.shownMode(), members.isEmpty() ? -1 : members.get(0), leaderMillis);
+                self.config(),
+                self.clientPort(),
+                self.shownMode(),
+                members.isEmpty() ? -1 : members.get(0),
+                leaderMillis);
     }
 
     /** The state of a server that cannot be asked, as while it reopens its data. */

@@ -15,11 +15,23 @@ final class TuningAttributes {
     static Bean<ServerFacts> addTo(Bean<ServerFacts> bean) {
         bean.with("ConnectionMaxTokens", int.class, self -> bucket(self).tokens())
                 .with("ConnectionTokenFillTime", int.class, self -> bucket(self).fillMillis())
-                .with("ConnectionTokenFillCount", int.class, self -> bucket(self).fillCount())
+                .with(
+                        "ConnectionTokenFillCount",
+                        int.class,
+                        self -> bucket(self).fillCount())
                 .with("ConnectionFreezeTime", int.class, self -> bucket(self).freezeMillis())
-                .with("ConnectionDropIncrease", double.class, self -> bucket(self).dropIncrease())
-                .with("ConnectionDropDecrease", double.class, self -> bucket(self).dropDecrease())
-                .with("ConnectionDecreaseRatio", double.class, self -> bucket(self).decreaseRatio())
+                .with(
+                        "ConnectionDropIncrease",
+                        double.class,
+                        self -> bucket(self).dropIncrease())
+                .with(
+                        "ConnectionDropDecrease",
+                        double.class,
+                        self -> bucket(self).dropDecrease())
+                .with(
+                        "ConnectionDecreaseRatio",
+                        double.class,
+                        self -> bucket(self).decreaseRatio())
                 .with("RequestThrottleLimit", int.class, self -> throttles(self).requestsMax())
                 .with("RequestThrottleDropStale", boolean.class, self -> isOn(self, Setting.THROTTLE_DROP_STALE))
                 .with("RequestStaleLatencyCheck", boolean.class, self -> isOn(self, Setting.THROTTLE_STALE_LATENCY))
@@ -29,7 +41,8 @@ final class TuningAttributes {
                     int bytes = throttles(self).largeBytes();
                     return bytes == 0 ? NO_LIMIT : bytes;
                 })
-                .with("LargeRequestMaxBytes", int.class, self -> (int) Math.min(Integer.MAX_VALUE, throttles(self).largeBytesMax()));
+                .with("LargeRequestMaxBytes", int.class, self ->
+                        (int) Math.min(Integer.MAX_VALUE, throttles(self).largeBytesMax()));
         // Lockstep lacks what these would tune. Monitors that ask for them get the value that means off.
         return bean.with("ResponseCachingEnabled", boolean.class, self -> false)
                 .with("RequestThrottleStallTime", int.class, self -> 0)

@@ -63,7 +63,11 @@ public final class OperationCounts {
             case OpCode.CHECK, OpCode.CHECK_NOT_EXISTS -> Operation.CHECK;
             case OpCode.CHECK_WATCHES -> Operation.CHECK_WATCHES;
             case OpCode.CLOSE_SESSION -> Operation.CLOSE_SESSION;
-            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL, OpCode.CREATE_IF_NOT_EXISTS -> Operation.CREATE;
+            case OpCode.CREATE,
+                    OpCode.CREATE2,
+                    OpCode.CREATE_CONTAINER,
+                    OpCode.CREATE_TTL,
+                    OpCode.CREATE_IF_NOT_EXISTS -> Operation.CREATE;
             case OpCode.DELETE, OpCode.DELETE_CONTAINER, OpCode.REMOVE_RECURSIVE -> Operation.DELETE;
             case OpCode.EXISTS -> Operation.EXISTS;
             case OpCode.GET_ACL -> Operation.GET_ACL;

@@ -71,7 +71,10 @@ public final class GrowthGuard {
     }
 
     private int onlyVoterId() {
-        return Objects.requireNonNull(replica.status().decided()).voters().get(0).serverId();
+        return Objects.requireNonNull(replica.status().decided())
+                .voters()
+                .get(0)
+                .serverId();
     }
 
     /** The ensemble for which this server is to give up its data directory; null for none. No slot may be half applied. */

@@ -20,7 +20,8 @@ class ToolTlsTest {
         Path file = Files.writeString(directory.resolve("client.properties"), line.formatted(store));
         ToolTls tls = ToolTls.of(Map.of(ToolTls.VARIABLE, file.toString()), ServerStores.NONE);
 
-        String failure = String.valueOf(assertThrows(ToolTls.Failure.class, () -> tls.context(false)).getMessage());
+        String failure = String.valueOf(
+                assertThrows(ToolTls.Failure.class, () -> tls.context(false)).getMessage());
 
         assertTrue(failure.contains(store.toString()) && !failure.contains("ours"), failure);
     }
