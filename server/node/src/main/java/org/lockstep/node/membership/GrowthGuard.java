@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  *   <li>from when a listed voter answers as another ensemble, until it connects as one of this.
  * </ul>
  *
- * <p>{@link IdenticalCopies} end such a conflict by themselves. Followers of the one voter apply the same rules, because they forward writes. On the main event loop.
+ * <p>{@link IdenticalCopies} end such a conflict by themselves. Followers of the one voter apply the same rules,
+ * because they forward writes. On the main event loop.
  */
 @NullMarked
 public final class GrowthGuard {
@@ -77,7 +78,7 @@ public final class GrowthGuard {
                 .serverId();
     }
 
-    /** The ensemble for which this server is to give up its data directory; null for none. No slot may be half applied. */
+    /** The ensemble for which this server is to give up its data; null for none. No slot may be half applied. */
     public @Nullable UUID ensembleToJoin() {
         return foreignIds().isEmpty() ? null : copies.ensembleToJoin(onlyVoterId());
     }
