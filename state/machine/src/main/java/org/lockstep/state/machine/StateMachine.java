@@ -56,6 +56,7 @@ import org.lockstep.state.tree.NodeStore;
 import org.lockstep.state.tree.Opening;
 import org.lockstep.state.tree.Quotas;
 import org.lockstep.state.tree.Tree;
+import org.lockstep.state.tree.TtlCounts;
 import org.lockstep.state.watches.EventReplay;
 import org.lockstep.state.watches.Events;
 import org.lockstep.state.watches.WatchCursor;
@@ -648,6 +649,10 @@ public final class StateMachine {
         return store.dataBytes;
     }
 
+    public TtlCounts ttlCounts() {
+        return store.ttlCounts;
+    }
+
     public int ephemeralCount() {
         return store.ephemeralCount;
     }
@@ -730,6 +735,11 @@ public final class StateMachine {
     /** A digest of the znodes and sessions: equal on servers that hold the same, whatever their history. */
     public long contentDigest() {
         return overlay.content.value();
+    }
+
+    /** The part of the {@link #contentDigest} that covers the znodes. */
+    public long znodeDigest() {
+        return overlay.content.nodeSum();
     }
 
     /** False if the base had no content digest, until {@link #calibrateContentDigest}. The digest means nothing then. */
