@@ -28,11 +28,14 @@ class SharedTroublesTest {
                 "stays with a server",
                 edit("frontend/session/Sessions", "holdClients(now);", "")),
         PINGS_WAIT_FOR_WRITES(
-                Scenario.CRASH_ON_SLOW_DISKS, DISCONNECTED, edit("frontend/Pipeline", "waitingPings.tick();", "")),
+                Scenario.CRASH_ON_SLOW_DISKS, DISCONNECTED, edit("frontend/RequestHandler", "pipeline.waitingPings().tick(open);", "")),
         EVERY_SLOW_MEMBER_LEAVES(
                 Scenario.CRASH_ON_SLOW_DISKS,
                 "no write completes",
-                List.of(PlantedBug.edit("context/DiskPace", "isOvertaken && stall.nanos() > Math.max(context.options.slowTimeoutNanos(), usualLimit)", "stall.nanos() > context.options.slowTimeoutNanos()"))),
+                List.of(PlantedBug.edit(
+                        "context/DiskPace",
+                        "isOvertaken && stall.nanos() > Math.max(context.options.slowTimeoutNanos(), usualLimit)",
+                        "stall.nanos() > context.options.slowTimeoutNanos()"))),
         ADMITS_AT_ANY_PRICE(
                 Scenario.RETURN_ON_SLOW_DISKS,
                 "no write completes",
