@@ -68,7 +68,8 @@ final class TroubledEnsemble {
                 .boxed()
                 .toList();
         Sleep.millis(SETTLE_MILLIS);
-        service.log("%s: begins at %tT; the victim is server %d", incident.word(), System.currentTimeMillis(), victim + 1);
+        service.log(
+                "%s: begins at %tT; the victim is server %d", incident.word(), System.currentTimeMillis(), victim + 1);
         long endNanos = System.nanoTime() + (long) (seconds * 1e9);
         clients.reset();
         inflict(victim, endNanos);

@@ -65,7 +65,8 @@ public record Report(
 
     /** The topics whose columns {@code --sides} chooses. They print the same table without {@code --report}. */
     public static final List<String> WITH_COLUMNS = Stream.<Choice>concat(
-                    Stream.of(ColumnTopic.values()), Stream.of(ReportTopic.ILLNESSES, ReportTopic.INCIDENTS, ReportTopic.FAR_STANDBY))
+                    Stream.of(ColumnTopic.values()),
+                    Stream.of(ReportTopic.ILLNESSES, ReportTopic.INCIDENTS, ReportTopic.FAR_STANDBY))
             .map(Choice::word)
             .toList();
 
@@ -116,8 +117,9 @@ public record Report(
     /** Returns false if the topic failed. One that is skipped has not. */
     private boolean measure(String name) throws IOException {
         int index = ColumnTopic.words().indexOf(name);
-        boolean needsRoot =
-                index >= 0 ? ColumnTopic.values()[index].needsRoot() : ReportTopic.values()[ReportTopic.words().indexOf(name)].needsRoot();
+        boolean needsRoot = index >= 0
+                ? ColumnTopic.values()[index].needsRoot()
+                : ReportTopic.values()[ReportTopic.words().indexOf(name)].needsRoot();
         if (needsRoot && !CloudVolumes.isRoot()) {
             progress.println("zkBench: skipped " + name + ": its volumes, namespaces or cgroups need root");
             return true;

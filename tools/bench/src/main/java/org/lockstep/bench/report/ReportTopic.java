@@ -166,7 +166,8 @@ public enum ReportTopic implements Choice {
 
     private static String phases(ComparisonOptions options, Phase... phases) {
         return Stream.of(phases)
-                .map(phase -> phase.word() + " " + seconds(options.scenarios().columns().seconds(phase)))
+                .map(phase -> phase.word() + " "
+                        + seconds(options.scenarios().columns().seconds(phase)))
                 .collect(Collectors.joining(", ", "Phases in seconds: ", "."));
     }
 
