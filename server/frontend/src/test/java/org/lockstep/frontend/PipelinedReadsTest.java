@@ -119,9 +119,8 @@ class PipelinedReadsTest {
     }
 
     @Test
-    void aReadThatWaitsOutsideTheViewForHalfTheSessionTimeoutClosesItsConnection() throws Exception {
-        server.hold();
-        rig.run(server.fresh::leaveView);
+    void aReadThatWaitsForALeaseForHalfTheSessionTimeoutClosesItsConnection() throws Exception {
+        rig.run(() -> server.fresh.setLeased(false));
         sendReads(1);
         server.awaitQueued(client, 1);
         rig.advance(RawClient.TIMEOUT_MILLIS / 2 + 100);

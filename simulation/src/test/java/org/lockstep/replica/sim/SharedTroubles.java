@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.sim.SteadyClient.Work;
 
@@ -40,6 +41,8 @@ final class SharedTroubles {
         /** The restarted server could join, but that would stop writes for seven fsyncs. */
         RETURN_ON_SLOW_DISKS,
         RECONNECTION_ON_SLOW_DISKS,
+        /** A server is demoted just before all disks become slow, and has to read the others' logs. */
+        STANDBY_ON_SLOW_DISKS,
         /** The clients of a server that stays cut off must move in time. */
         LASTING_PARTITION
     }
@@ -150,6 +153,7 @@ final class SharedTroubles {
             case CRASH_ON_SLOW_DISKS -> slowDisks(5500 * MILLI, () -> crashOnSlowDisks(victim));
             case RETURN_ON_SLOW_DISKS -> returnOnSlowDisks(victim);
             case RECONNECTION_ON_SLOW_DISKS -> slowDisks(5 * SECOND, this::reconnectOnSlowDisks);
+            case STANDBY_ON_SLOW_DISKS -> standbyOnSlowDisks(victim);
             case LASTING_PARTITION -> partition(victim);
         }
     }
@@ -212,6 +216,7 @@ final class SharedTroubles {
             victim.start();
             probe.requireWrites(3 * SECOND, TROUBLE_NANOS);
             probe.stop();
+            require(victim.frontend().isServing(), "the restarted server serves nobody%n%s", simulation);
         });
     }
 
@@ -224,6 +229,17 @@ final class SharedTroubles {
             require(clients.stream().allMatch(SteadyClient::isConnected), "a client cannot reconnect%n%s", simulation);
         }
         pass(TROUBLE_NANOS);
+    }
+
+    private void standbyOnSlowDisks(Machine victim) {
+        clients.stream().filter(client -> client.serverId() == victim.serverId()).forEach(excused::add);
+        victim.standStill(3 * SECOND);
+        pass(2 * SECOND);
+        slowDisks(6 * SECOND, () -> {
+            Position end = machines.get(victim.serverId() % 3).replica().status().applied();
+            pass(TROUBLE_NANOS);
+            require(victim.replica().status().applied().compareTo(end) >= 0, "the standby does not catch up%n%s", simulation);
+        });
     }
 
     private void partition(Machine victim) {

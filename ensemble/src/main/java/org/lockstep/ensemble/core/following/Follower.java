@@ -163,8 +163,9 @@ final class Follower {
         return hasTakenNothing() && !isFed();
     }
 
+    /** If even the fastest member's commits are slow, no other feeder would read its log sooner. */
     private boolean hasTakenNothing() {
-        return phase == Phase.FOLLOWING && context.running.now() - heardAt > patience.nanos();
+        return phase == Phase.FOLLOWING && context.running.now() - heardAt > Math.max(patience.nanos(), context.peers.commitLimitNanos() / 2);
     }
 
     private void choose(long decidedViewId) {

@@ -178,7 +178,7 @@ public final class Outside {
         }
         pauseIfChanged(before);
         hasServed |= serves();
-        boolean staysOut = onlyFollows() || hasServed || (links.keepOut() || isOnProbation(decided)) && (probe.answers() || probe.isSlow());
+        boolean staysOut = onlyFollows() || hasServed || (links.keepOut() || isOnProbation(decided) || areMembersSlow()) && (probe.answers() || probe.isSlow());
         become(staysOut && isCloseEnough(decided) ? servingRole(decided) : idleRole(status, decided), decided);
         context.lagReports.publish(ownReport());
         if (serves()) {
@@ -209,6 +209,11 @@ public final class Outside {
                 member -> peers.hears(member) && peers.liveViewOf(member.serverId()) > 0);
     }
 
+    /** Whether rule P9 will delay the admission for long. Members with fast disks allow at most a failure timeout for a commit. */
+    private boolean areMembersSlow() {
+        return context.peers.commitLimitNanos() > 2 * context.options.failureTimeoutNanos();
+    }
+
     private boolean isOnProbation(ViewRecord decided) {
         return mayStandBy(decided) && probation.keepsOut();
     }
@@ -233,8 +238,10 @@ public final class Outside {
         }
         StandbyReason reason = probation.reason();
         // The others choose views by who is stopping, so a broken link must not hide that reason.
-        boolean isUnreachable = reason == null || reason != StandbyReason.STOPPING && links.isBroken(decided);
-        return new Role.Standby(isUnreachable ? StandbyReason.UNREACHABLE : reason);
+        if (reason != StandbyReason.STOPPING && links.isBroken(decided) || reason == null && !links.areWhole()) {
+            return new Role.Standby(StandbyReason.UNREACHABLE);
+        }
+        return new Role.Standby(reason == null ? StandbyReason.RECOVERED : reason);
     }
 
     private Role idleRole(Message.Status status, ViewRecord decided) {

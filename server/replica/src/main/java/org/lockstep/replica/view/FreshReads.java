@@ -364,8 +364,8 @@ public final class FreshReads {
                 continue;
             }
             wait.over = wait.viewId == OUTSIDE ? wait.awaited <= markersBack : leased && writes.isApplied(wait.viewId, wait.awaited);
-            // Under a lease, the read waits for a write that no other server can have answered long ago.
-            if (wait.over || now - wait.untilNanos > 0 && (!leased || wait.viewId == OUTSIDE)) {
+            // A read that waits for a commit would wait as long at any other server.
+            if (wait.over || now - wait.untilNanos > 0 && !leased && wait.viewId != OUTSIDE) {
                 looked.set(ended++, wait);
             } else {
                 waiting.add(wait);
