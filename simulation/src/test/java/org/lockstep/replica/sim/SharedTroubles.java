@@ -6,7 +6,9 @@ import static org.lockstep.replica.sim.World.SECOND;
 
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.fsync.FsyncPolicy;
@@ -41,7 +43,8 @@ final class SharedTroubles {
         /** The restarted server could join, but that would stop writes for seven fsyncs. */
         RETURN_ON_SLOW_DISKS,
         RECONNECTION_ON_SLOW_DISKS,
-        /** A server is demoted just before all disks become slow, and has to read the others' logs. */
+        OBSERVER_ON_SLOW_DISKS,
+        /** A server wakes from a long pause when all disks are slow, and has to read the others' logs. */
         STANDBY_ON_SLOW_DISKS,
         /** The clients of a server that stays cut off must move in time. */
         LASTING_PARTITION
@@ -66,14 +69,13 @@ final class SharedTroubles {
         Trouble trouble = Trouble.values()[(int) (number % Trouble.values().length)];
         SecondFault second = SecondFault.values()[(int) (number / 5 % SecondFault.values().length)];
         FsyncPolicy policy = number % 7 == 0 ? FsyncPolicy.WRITE_BARRIER : FsyncPolicy.DURABLE;
-        // An observer confirms sessions through the log, so its clients do leave when that is slow.
-        int observers = number % 2 == 0 && trouble != Trouble.SLOW_DISKS ? 1 : 0;
+        int observers = number % 2 == 0 ? 1 : 0;
         SharedTroubles run = new SharedTroubles(number, number % 11 == 0 ? 5 : 3, observers, policy, trace);
         run.play(() -> run.suffer(trouble, second));
     }
 
     static void run(Scenario scenario, long number) {
-        int observers = scenario == Scenario.BLIP_OF_AN_OBSERVER ? 1 : 0;
+        int observers = scenario == Scenario.BLIP_OF_AN_OBSERVER || scenario == Scenario.OBSERVER_ON_SLOW_DISKS ? 1 : 0;
         SharedTroubles run = new SharedTroubles(number, 3, observers, FsyncPolicy.DURABLE, null);
         run.play(() -> run.follow(scenario, run.machines.get((int) (number % 3))));
     }
@@ -154,6 +156,7 @@ final class SharedTroubles {
             case RETURN_ON_SLOW_DISKS -> returnOnSlowDisks(victim);
             case RECONNECTION_ON_SLOW_DISKS -> slowDisks(5 * SECOND, this::reconnectOnSlowDisks);
             case STANDBY_ON_SLOW_DISKS -> standbyOnSlowDisks(victim);
+            case OBSERVER_ON_SLOW_DISKS -> slowDisks(7 * SECOND, () -> pass(TROUBLE_NANOS));
             case LASTING_PARTITION -> partition(victim);
         }
     }
@@ -233,12 +236,16 @@ final class SharedTroubles {
 
     private void standbyOnSlowDisks(Machine victim) {
         clients.stream().filter(client -> client.serverId() == victim.serverId()).forEach(excused::add);
-        victim.standStill(3 * SECOND);
-        pass(2 * SECOND);
-        slowDisks(6 * SECOND, () -> {
-            Position end = machines.get(victim.serverId() % 3).replica().status().applied();
-            pass(TROUBLE_NANOS);
-            require(victim.replica().status().applied().compareTo(end) >= 0, "the standby does not catch up%n%s", simulation);
+        victim.standStill(40 * SECOND);
+        pass(39 * SECOND);
+        slowDisks(7 * SECOND, () -> {
+            Set<Position> reached = new HashSet<>();
+            for (int second = 0; second < 60; second++) {
+                pass(SECOND);
+                reached.add(victim.replica().status().applied());
+            }
+            // The simulated log returns few slots with each read, and a read follows each fsync.
+            require(reached.size() >= 8, "the standby does not catch up%n%s", simulation);
         });
     }
 

@@ -40,6 +40,14 @@ class SharedTroublesTest {
                 Scenario.RETURN_ON_SLOW_DISKS,
                 "no write completes",
                 List.of(PlantedBug.edit("election/Succession", "!context.diskPace.isViewChangeCostly()", "true"))),
+        OBSERVER_WAITS_FOR_THE_LOG(
+                Scenario.OBSERVER_ON_SLOW_DISKS,
+                DISCONNECTED,
+                edit("frontend/session/SessionReports", "STUCK_MILLIS = 500", "STUCK_MILLIS = 500_000")),
+        STANDBY_GIVES_UP_ON_EVERY_FEEDER(
+                Scenario.STANDBY_ON_SLOW_DISKS,
+                "does not catch up",
+                List.of(PlantedBug.edit("following/Follower", "context.peers.commitLimitNanos() / 2", "0"))),
         HANDSHAKE_WAITS_FOR_THE_DISK(
                 Scenario.RECONNECTION_ON_SLOW_DISKS,
                 "cannot reconnect",

@@ -2,9 +2,6 @@ package org.lockstep.frontend.session;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +9,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.frontend.session.Renewals.Attach;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.view.EnsembleView;
 import org.lockstep.state.machine.StateMachine;
@@ -27,7 +24,7 @@ import org.lockstep.wire.door.Refusal;
  *
  * <p>A client trusts its session after any reply. So this server first asks every server that could expire the
  * session to renew it: the members, and the one that had the client. It leaves out those that it does not hear, which
- * cannot get an expiry into the log ahead of the attach. Older releases do not answer.
+ * cannot get an expiry into the log ahead of the attach.
  */
 @NullMarked
 final class EarlyAnswers {
@@ -35,19 +32,6 @@ final class EarlyAnswers {
     private static final long RETRY_NANOS = MILLISECONDS.toNanos(500);
     /** A connection waits for its attach for at most this many session timeouts. */
     private static final int TIMEOUTS_MAX = 3;
-    /** A question must fit into one note. */
-    private static final int MAX_SESSIONS = 4_000;
-
-    // A session report begins with a count, so these cannot be mistaken for one.
-    private static final int QUESTION = -1;
-    private static final int ANSWER = -2;
-    /** These sessions have a new connection at the sender. */
-    private static final int MOVED = -3;
-
-    /** The kind, the sender, the view and the round. */
-    private static final int HEAD_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
-    /** A session's id and attach counter. */
-    private static final int SESSION_BYTES = Long.BYTES + Integer.BYTES;
 
     private static final class Handshake {
         final Connection connection;
@@ -76,11 +60,6 @@ final class EarlyAnswers {
         }
     }
 
-    private record Attach(long sessionId, int counter) {}
-
-    /** @param renewed the sessions that every server has renewed so far */
-    private record Round(long askedNanos, List<Handshake> asked, Set<Attach> renewed, Set<Integer> missingIds) {}
-
     private final RequestOrder order;
     private final Sessions sessions;
     private final Supplier<FrontendOptions> options;
@@ -88,7 +67,7 @@ final class EarlyAnswers {
     /** The newest of each session. */
     private final Map<Long, Handshake> waiting = new LinkedHashMap<>();
 
-    private @Nullable Round round;
+    private long askedNanos = LocalSession.NEVER;
 
     EarlyAnswers(RequestOrder order, Sessions sessions, Supplier<FrontendOptions> options, FrontendClock clock) {
         this.order = order;
@@ -108,7 +87,7 @@ final class EarlyAnswers {
      * The client of this session has a newer connection. The socket of an older one is not read, so it seems open, and
      * its attach would be retried until it has taken the session.
      */
-    private void closeAbandoned(long sessionId) {
+    void closeAbandoned(long sessionId) {
         Handshake older = waiting.get(sessionId);
         if (older != null && older.connection.channel.hasAnsweredHandshake() && !older.connection.hasSession()) {
             older.connection.channel.close();
@@ -119,12 +98,11 @@ final class EarlyAnswers {
         long now = clock.exactNanos();
         waiting.values().removeIf(handshake -> isOver(handshake, now));
         if (waiting.isEmpty()) {
-            round = null;
             return;
         }
         sessions.requestTick();
         EnsembleView view = sessions.view();
-        if (view != null && (round == null || now - round.askedNanos() > RETRY_NANOS)) {
+        if (view != null && order.role().servesClients() && now - askedNanos > RETRY_NANOS) {
             ask(view, now);
         }
     }
@@ -148,9 +126,9 @@ final class EarlyAnswers {
                 .filter(handshake -> handshake.isDue(now))
                 .filter(handshake -> state.hasSession(handshake.sessionId) && !state.isForeign(handshake.sessionId))
                 .filter(handshake -> handshake.timeoutMillis <= state.sessionTimeoutMillis(handshake.sessionId))
-                .limit(MAX_SESSIONS)
+                .limit(Renewals.MAX_SESSIONS)
                 .toList();
-        if (asked.isEmpty() || !canVouch(view.viewId())) {
+        if (asked.isEmpty()) {
             return;
         }
         Set<Integer> serverIds = new TreeSet<>();
@@ -161,76 +139,25 @@ final class EarlyAnswers {
         if (!view.isMember() && view.members().stream().noneMatch(member -> serverIds.contains(member.serverId()))) {
             return;
         }
-        List<Attach> renewed = renew(asked.stream().map(this::attachOf).toList());
-        Round begun = new Round(now, asked, new HashSet<>(renewed), new TreeSet<>(serverIds));
-        round = begun;
-        byte[] question = encode(QUESTION, view.viewId(), now, renewed);
-        serverIds.forEach(id -> order.sendSessionReport(id, question));
-        announce(asked, view.viewId(), serverIds);
-        answerIfComplete(begun);
-    }
-
-    private void announce(List<Handshake> asked, long viewId, Set<Integer> serverIds) {
+        askedNanos = now;
+        Renewals renewals = sessions.renewals();
         List<Handshake> fresh = asked.stream().filter(handshake -> !handshake.isAnnounced).toList();
         if (!fresh.isEmpty()) {
             fresh.forEach(handshake -> handshake.isAnnounced = true);
-            byte[] note = encode(MOVED, viewId, 0, fresh.stream().map(this::attachOf).toList());
-            serverIds.forEach(id -> order.sendSessionReport(id, note));
+            renewals.announce(serverIds, fresh.stream().map(this::attachOf).toList());
         }
+        List<Attach> own = renewals.renew(asked.stream().map(this::attachOf).toList());
+        renewals.ask(view, serverIds, own, (renewed, sinceNanos) -> answer(asked, renewed, sinceNanos));
     }
 
     private Attach attachOf(Handshake handshake) {
         return new Attach(handshake.sessionId, order.state().attach(handshake.sessionId));
     }
 
-    /** Another view could have members that were not asked. */
-    private boolean canVouch(long viewId) {
-        EnsembleView view = sessions.view();
-        return view != null && view.viewId() == viewId && order.role().servesClients();
-    }
-
-    private List<Attach> renew(List<Attach> attaches) {
-        return attaches.stream()
-                .filter(attach -> sessions.renew(attach.sessionId(), attach.counter()))
-                .toList();
-    }
-
-    /** Returns false if the note is of another kind. */
-    boolean onNote(byte[] note) {
-        ByteBuffer in = ByteBuffer.wrap(note);
-        int kind = note.length >= HEAD_BYTES && (note.length - HEAD_BYTES) % SESSION_BYTES == 0 ? in.getInt() : 0;
-        if (kind != QUESTION && kind != ANSWER && kind != MOVED) {
-            return false;
-        }
-        int senderId = in.getInt();
-        long viewId = in.getLong();
-        long askedNanos = in.getLong();
-        List<Attach> attaches = new ArrayList<>();
-        while (in.hasRemaining()) {
-            attaches.add(new Attach(in.getLong(), in.getInt()));
-        }
-        Round current = round;
-        if (kind == MOVED) {
-            attaches.forEach(attach -> closeAbandoned(attach.sessionId()));
-        } else if (kind == QUESTION && canVouch(viewId)) {
-            order.sendSessionReport(senderId, encode(ANSWER, viewId, askedNanos, renew(attaches)));
-        } else if (kind == ANSWER && current != null && current.askedNanos() == askedNanos) {
-            current.renewed().retainAll(new HashSet<>(attaches));
-            current.missingIds().remove(senderId);
-            answerIfComplete(current);
-        }
-        return true;
-    }
-
-    private void answerIfComplete(Round current) {
-        if (!current.missingIds().isEmpty()) {
-            return;
-        }
+    private void answer(List<Handshake> asked, Set<Attach> renewed, long sinceNanos) {
         long now = clock.exactNanos();
-        for (Handshake handshake : current.asked()) {
-            if (handshake.isDue(now)
-                    && now - current.askedNanos() < handshake.timeoutNanos() / 3
-                    && current.renewed().contains(attachOf(handshake))) {
+        for (Handshake handshake : asked) {
+            if (handshake.isDue(now) && now - sinceNanos < handshake.timeoutNanos() / 3 && renewed.contains(attachOf(handshake))) {
                 reply(handshake, now);
             }
         }
@@ -245,12 +172,5 @@ final class EarlyAnswers {
             byte[] password = options.get().passwords().of(handshake.sessionId);
             connection.channel.answerHandshake(handshake.timeoutMillis, handshake.sessionId, password);
         }
-    }
-
-    private byte[] encode(int kind, long viewId, long askedNanos, List<Attach> attaches) {
-        ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + attaches.size() * SESSION_BYTES);
-        out.putInt(kind).putInt(options.get().serverId()).putLong(viewId).putLong(askedNanos);
-        attaches.forEach(attach -> out.putLong(attach.sessionId()).putInt(attach.counter()));
-        return out.array();
     }
 }

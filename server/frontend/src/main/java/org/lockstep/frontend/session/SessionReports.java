@@ -3,11 +3,16 @@ package org.lockstep.frontend.session;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.frontend.session.Renewals.Attach;
 import org.lockstep.replica.apply.Pending;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.view.EnsembleView;
@@ -22,7 +27,9 @@ import org.lockstep.wire.OpCode;
 @NullMarked
 final class SessionReports {
     /** A report must fit into one note. */
-    private static final int MAX_SESSIONS = 5_000;
+    private static final int MAX_SESSIONS = Renewals.MAX_SESSIONS;
+
+    private static final long STUCK_MILLIS = 500;
     /** A session's id and attach counter. */
     private static final int SESSION_BYTES = Long.BYTES + Integer.BYTES;
 
@@ -35,6 +42,8 @@ final class SessionReports {
     private final ArrayDeque<Report> unapplied = new ArrayDeque<>();
     /** When a report last came back, or the first of those that are unapplied was submitted. */
     private long progressMillis;
+
+    private long renewedMillis = LocalSession.NEVER;
 
     @SuppressWarnings("ArrayRecordComponent") // compared by identity
     private record Report(byte[] body, long dueMillis) {}
@@ -76,12 +85,8 @@ final class SessionReports {
         inFlight.remove(report);
         unapplied.remove(report);
         progressMillis = clock.nowMillis();
-        long nowNanos = clock.exactNanos();
         for (LocalSession session : sessions) {
-            session.confirmed(submittedNanos, nowNanos);
-            if (session.confirming && session.connection != null) {
-                session.connection.resumeLater();
-            }
+            confirmed(session, submittedNanos);
             session.confirming = false;
         }
     }
@@ -89,6 +94,36 @@ final class SessionReports {
     /** For how long no report has come back although one is awaited. */
     long stuckMillis(long nowMillis) {
         return unapplied.isEmpty() ? 0 : nowMillis - progressMillis;
+    }
+
+    /** While the log is slow, has the members confirm the live sessions directly, before their confirmations run out. */
+    void renewIfStuck(EnsembleView view, Collection<LocalSession> sessions, Renewals renewals) {
+        long now = clock.nowMillis();
+        if (stuckMillis(now) < STUCK_MILLIS || now - renewedMillis < STUCK_MILLIS) {
+            return;
+        }
+        renewedMillis = now;
+        long nowNanos = clock.exactNanos();
+        List<LocalSession> due = sessions.stream()
+                .filter(session -> session.connection != null && (session.confirming || session.hadPingedBy(now)))
+                .filter(session -> nowNanos - session.confirmedNanos > session.thirdOfTimeoutNanos() * 3 / 4)
+                .toList();
+        Set<Integer> memberIds = view.members().stream().map(MemberId::serverId).collect(Collectors.toCollection(TreeSet::new));
+        for (List<LocalSession> part : split(due)) {
+            renewals.ask(view, memberIds, part.stream().map(SessionReports::attachOf).toList(), (renewed, askedNanos) ->
+                    part.stream().filter(session -> renewed.contains(attachOf(session))).forEach(session -> confirmed(session, askedNanos)));
+        }
+    }
+
+    private static Attach attachOf(LocalSession session) {
+        return new Attach(session.id, session.attach);
+    }
+
+    private void confirmed(LocalSession session, long sinceNanos) {
+        session.confirmed(sinceNanos, clock.exactNanos());
+        if (session.confirming && session.connection != null) {
+            session.connection.resumeLater();
+        }
     }
 
     /** Sends the overdue reports directly, once each. */

@@ -86,6 +86,7 @@ public final class Sessions implements SessionListener {
     private final ExpiryGuard guard;
     private final RefusedSessions refused;
     private final EarlyAnswers earlyAnswers;
+    private final Renewals renewals;
     private final long tickMillis;
     private final long idleTickMillis;
     private Outages outages = Outages.NONE;
@@ -129,6 +130,7 @@ public final class Sessions implements SessionListener {
         this.guard = new ExpiryGuard(order.freshReads(), reports, clock);
         this.refused = new RefusedSessions(order, clock);
         this.earlyAnswers = new EarlyAnswers(order, this, options, clock);
+        this.renewals = new Renewals(order, this, options.get().serverId(), clock, earlyAnswers::closeAbandoned);
         order.setSessionReportListener(this::onNote);
     }
 
@@ -421,7 +423,7 @@ public final class Sessions implements SessionListener {
     }
 
     private void onNote(byte[] note) {
-        if (!earlyAnswers.onNote(note)) {
+        if (!renewals.onNote(note)) {
             SessionReports.decode(note, this::heardDirectly);
         }
     }
@@ -430,11 +432,15 @@ public final class Sessions implements SessionListener {
         return earlyAnswers;
     }
 
+    Renewals renewals() {
+        return renewals;
+    }
+
     boolean hears(int serverId) {
         return outages.hears(serverId);
     }
 
-    /** Its client is resuming this session somewhere. Returns whether this server will not expire it within a timeout from now. */
+    /** The client of this session is alive at some server. Returns whether this server will not expire it within a timeout from now. */
     boolean renew(long sessionId, int attach) {
         LocalSession session = guarded.get(sessionId);
         if (!state.hasSession(sessionId) || state.attach(sessionId) != attach || order.freshReads().mayEnd(sessionId)
@@ -575,6 +581,9 @@ public final class Sessions implements SessionListener {
             report(now);
         }
         reports.sendOverdue(view, now);
+        if (!view.isMember()) {
+            reports.renewIfStuck(view, guarded.values(), renewals);
+        }
         guard.tick(guarded.values(), view.isMember(), options.get().minSessionTimeoutMillis());
         if (!checkOutage() && !confirming) {
             findSilent(now);
