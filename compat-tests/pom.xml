@@ -108,6 +108,20 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <!-- They cannot share a class path with the Bouncy Castle that makes certificates. -->
+            <id>fips-providers</id>
+            <phase>process-test-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/fips</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bc-fips</artifactId><version>2.1.3</version></artifactItem>
+                <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bctls-fips</artifactId><version>2.1.25</version></artifactItem>
+                <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bcutil-fips</artifactId><version>2.1.8</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Servers whose data is imported in tests; what else they need is on the class path. -->
             <id>old-zookeepers</id>
             <phase>process-test-resources</phase>

@@ -35,6 +35,11 @@ public final class Command {
         return output(TIMEOUT, words);
     }
 
+    /** As {@link #runSlow}, and returns what the command printed. */
+    public static String slowOutput(String... words) throws IOException {
+        return output(SLOW_TIMEOUT, words);
+    }
+
     static String output(Duration timeout, String... words) throws IOException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();

@@ -164,13 +164,13 @@ public final class ServerOptions {
     }
 
     /** The class path of the server's JVM; without this call, that of this JVM. */
-    ServerOptions classPath(String value) {
+    public ServerOptions classPath(String value) {
         classPath = value;
         return this;
     }
 
     /** The server is started from its class path as it is, without {@link FastStart}. */
-    ServerOptions plainStart() {
+    public ServerOptions plainStart() {
         plainStart = true;
         return this;
     }

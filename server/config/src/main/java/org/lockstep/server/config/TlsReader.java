@@ -153,7 +153,8 @@ final class TlsReader {
     private void read(TlsKeys keys) {
         store(keys.key);
         store(keys.trust);
-        source.keep(keys.of(Setting.TLS_PROVIDER), word(keys.of(Setting.TLS_PROVIDER), "openssl", "jdk", "openssl_refcnt"));
+        Setting provider = keys.of(Setting.TLS_PROVIDER);
+        source.keep(provider, text(provider) == null ? null : word(provider, "openssl", "jdk", "openssl_refcnt"));
         protocols(keys);
         source.keep(keys.of(Setting.CIPHERS), list((String) source.value(keys.of(Setting.CIPHERS))));
         Setting supplier = keys.of(Setting.CONTEXT_SUPPLIER);
@@ -240,7 +241,7 @@ final class TlsReader {
         if (!values.containsKey(Setting.CLIENT_AUTH)) {
             return null;
         }
-        return of(values, TlsKeys.CLIENTS,
+        return of(values, TlsKeys.CLIENTS, false,
             TlsConfig.ClientAuth.valueOf(values.get(Setting.CLIENT_AUTH).toString().toUpperCase(Locale.ROOT)));
     }
 
@@ -253,14 +254,14 @@ final class TlsReader {
         return new PeerTlsConfig(dials, !dials || (Boolean) values.get(Setting.QUORUM_PORT_UNIFICATION),
             (Boolean) values.get(Setting.QUORUM_HOSTNAME_VERIFICATION),
             "want".equals(values.get(Setting.QUORUM_CLIENT_AUTH)) || "none".equals(values.get(Setting.QUORUM_CLIENT_AUTH)),
-            of(values, TlsKeys.SERVERS, TlsConfig.ClientAuth.NEED));
+            of(values, TlsKeys.SERVERS, false, TlsConfig.ClientAuth.NEED));
     }
 
     /** The same for the admin server; null when it takes plain text only. */
     static TlsConfig forAdmin(Map<Setting, Object> values) {
         boolean speaks = (Boolean) values.get(Setting.ADMIN_ENABLED)
             && ((Boolean) values.get(Setting.ADMIN_FORCE_HTTPS) || (Boolean) values.get(Setting.ADMIN_PORT_UNIFICATION));
-        return !speaks ? null : of(values, TlsKeys.SERVERS, (Boolean) values.get(Setting.ADMIN_NEED_CLIENT_AUTH)
+        return !speaks ? null : of(values, TlsKeys.SERVERS, true, (Boolean) values.get(Setting.ADMIN_NEED_CLIENT_AUTH)
             ? TlsConfig.ClientAuth.NEED : TlsConfig.ClientAuth.NONE);
     }
 
@@ -274,16 +275,23 @@ final class TlsReader {
             : (Boolean) values.get(Setting.METRICS_WANT_CLIENT_AUTH) ? TlsConfig.ClientAuth.WANT : TlsConfig.ClientAuth.NONE;
         return new AdminConfig.Https(port, new TlsConfig(store(values, TlsKeys.METRICS_KEY), store(values, TlsKeys.METRICS_TRUST),
             clientAuth, texts(values.get(Setting.METRICS_PROTOCOLS)), texts(values.get(Setting.METRICS_CIPHERS)),
-            !(Boolean) values.get(Setting.FIPS_MODE), false, false, true, null));
+            provider(values, null), true, false, false, true, null));
     }
 
-    private static TlsConfig of(Map<Setting, Object> values, TlsKeys keys, TlsConfig.ClientAuth clientAuth) {
+    private static TlsConfig of(Map<Setting, Object> values, TlsKeys keys, boolean https, TlsConfig.ClientAuth clientAuth) {
         Function<Setting, Object> value = setting -> values.get(keys.of(setting));
-        boolean boringSsl = !"jdk".equals(value.apply(Setting.TLS_PROVIDER)) && !(Boolean) values.get(Setting.FIPS_MODE);
         return new TlsConfig(store(values, keys.key), store(values, keys.trust), clientAuth,
-            texts(value.apply(Setting.PROTOCOLS)), texts(value.apply(Setting.CIPHERS)), boringSsl,
+            texts(value.apply(Setting.PROTOCOLS)), texts(value.apply(Setting.CIPHERS)),
+            provider(values, value.apply(Setting.TLS_PROVIDER)), https,
             (Boolean) value.apply(Setting.CRL), (Boolean) value.apply(Setting.OCSP), (Boolean) value.apply(Setting.CERT_RELOAD),
             (String) value.apply(Setting.CONTEXT_SUPPLIER));
+    }
+
+    private static TlsConfig.Provider provider(Map<Setting, Object> values, Object asked) {
+        if ((Boolean) values.get(Setting.FIPS_MODE)) {
+            return TlsConfig.Provider.JDK_FOR_FIPS;
+        }
+        return asked == null ? TlsConfig.Provider.AUTO : asked.equals("jdk") ? TlsConfig.Provider.JDK : TlsConfig.Provider.OPENSSL;
     }
 
     private static StoreConfig store(Map<Setting, Object> values, TlsKeys.Store store) {

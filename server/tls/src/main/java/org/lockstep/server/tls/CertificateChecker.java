@@ -49,7 +49,8 @@ final class CertificateChecker extends X509ExtendedTrustManager {
         }
     }
 
-    private void checkClient(X509Certificate[] chain, Check asClient) throws CertificateException {
+    /** Both checks need the connection, or they would skip {@code jdk.tls.disabledAlgorithms}. */
+    private void checkClient(X509Certificate[] chain, Check asClient, Check asServer) throws CertificateException {
         check(chain, () -> {
             try {
                 asClient.run();
@@ -57,26 +58,35 @@ final class CertificateChecker extends X509ExtendedTrustManager {
                 if (!anyUsage) {
                     throw e;
                 }
-                delegate.checkServerTrusted(chain, SIGNING);
+                asServer.run();
             }
         });
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        checkClient(chain, () -> delegate.checkClientTrusted(chain, authType));
+        checkClient(
+                chain,
+                () -> delegate.checkClientTrusted(chain, authType),
+                () -> delegate.checkServerTrusted(chain, SIGNING));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        checkClient(chain, () -> delegate.checkClientTrusted(chain, authType, socket));
+        checkClient(
+                chain,
+                () -> delegate.checkClientTrusted(chain, authType, socket),
+                () -> delegate.checkServerTrusted(chain, SIGNING, socket));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        checkClient(chain, () -> delegate.checkClientTrusted(chain, authType, engine));
+        checkClient(
+                chain,
+                () -> delegate.checkClientTrusted(chain, authType, engine),
+                () -> delegate.checkServerTrusted(chain, SIGNING, engine));
     }
 
     @Override

@@ -52,7 +52,7 @@ final class Contexts {
         };
         boolean resumes = !Revocation.checks(config) && (checksDates || clientAuth == ClientAuth.NONE);
         return config.supplier() != null ? supplied(config, false, clientAuth)
-                : build(material, provider, resumes, keys -> SslContextBuilder.forServer(keys).clientAuth(clientAuth)
+                : build(material, provider, false, resumes, keys -> SslContextBuilder.forServer(keys).clientAuth(clientAuth)
                         .trustManager(material.trustManager(anyUsage)));
     }
 
@@ -65,7 +65,7 @@ final class Contexts {
         TlsConfig config = material.config();
         String check = checksHosts ? "HTTPS" : null;
         if (config.supplier() == null) {
-            return build(material, material.provider(), false, keys -> SslContextBuilder.forClient().keyManager(keys)
+            return build(material, material.provider(), true, false, keys -> SslContextBuilder.forClient().keyManager(keys)
                     .trustManager(material.trustManager(false)).endpointIdentificationAlgorithm(check));
         }
         return withEachEngine(supplied(config, true, ClientAuth.NONE), engine -> {
@@ -75,14 +75,14 @@ final class Contexts {
         });
     }
 
-    private static SslContext build(TlsMaterial material, ProviderChoice provider, boolean resumes,
+    private static SslContext build(TlsMaterial material, ProviderChoice provider, boolean dials, boolean resumes,
             Function<KeyManagerFactory, SslContextBuilder> withKeys) throws ConfigException {
         TlsConfig config = material.config();
         try {
-            SslContextBuilder builder = withKeys.apply(material.keyManagers())
+            SslContextBuilder builder = withKeys.apply(material.keyManagers(provider.isBoringSsl()))
                     .sslProvider(provider.isBoringSsl() ? SslProvider.OPENSSL : SslProvider.JDK)
-                    .protocols(config.protocols())
-                    .ciphers(provider.ciphers().isEmpty() ? null : provider.ciphers());
+                    .protocols(provider.protocols(dials))
+                    .ciphers(provider.suites(dials));
             return tried(resumes ? builder.build() : withoutResumption(buildWithoutTickets(builder)));
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new ConfigException("cannot set up TLS with " + config.keyStore() + " and the related settings: "

@@ -87,6 +87,7 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
         SslContext newDialed = ofDialed(newConfig, loaded);
         dialing = Contexts.ofDialing(loaded, newConfig.checksHosts());
         dialed = newDialed;
+        loaded.logIfProviderDiffers(material);
         material = loaded;
         certificates = loaded.certificates();
         loaded.logFindings();

@@ -6,12 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.Security;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.PKIXRevocationChecker;
 import java.security.cert.PKIXRevocationChecker.Option;
 import java.security.cert.X509CertSelector;
 import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
@@ -30,12 +33,25 @@ final class Revocation {
         return config.crl() || config.ocsp();
     }
 
+    /** The JDK and ZooKeeper 3.9 ignore {@code ocsp.enable} alone, so obeying it would lock out those whom they admit. */
+    static Optional<String> warning(TlsConfig config) {
+        boolean ignored = Boolean.parseBoolean(Security.getProperty("ocsp.enable")) && !checks(config)
+                && !Boolean.getBoolean("com.sun.net.ssl.checkRevocation") && config.supplier() == null
+                && config.clientAuth() != TlsConfig.ClientAuth.NONE && config.keyStore().key().startsWith("ssl.");
+        return !ignored ? Optional.empty() : Optional.of("Revoked certificates are accepted although the JVM has ocsp.enable=true,"
+                + " which makes ZooKeeper 3.10 reject them; set " + config.keyStore().key().replace("keyStore.location", "ocsp=true"));
+    }
+
     /** Who is trusted, as long as nobody has revoked the certificate; who cannot be looked up is not. */
     static TrustManagerFactory trusted(TlsConfig config) throws ConfigException, GeneralSecurityException, IOException {
         KeyStore authorities = config.trustStore() == null ? ofJdk() : KeyFiles.authorities(config.trustStore());
         PKIXBuilderParameters parameters = new PKIXBuilderParameters(authorities, new X509CertSelector());
         PKIXRevocationChecker checker = (PKIXRevocationChecker) CertPathBuilder.getInstance(ALGORITHM).getRevocationChecker();
-        checker.setOptions(options(config));
+        Set<Option> options = new HashSet<>(options(config));
+        if (Boolean.parseBoolean(Security.getProperty("com.sun.security.onlyCheckRevocationOfEECert"))) {
+            options.add(Option.ONLY_END_ENTITY);
+        }
+        checker.setOptions(options);
         parameters.addCertPathChecker(checker);
         TrustManagerFactory trust = TrustManagerFactory.getInstance(ALGORITHM);
         trust.init(new CertPathTrustManagerParameters(parameters));

@@ -61,6 +61,7 @@ public final class ServerTls {
         TlsMaterial loaded = TlsMaterial.load(newConfig);
         loaded.requireNoWorseThan(material);
         contexts = new ListenerContexts(loaded, checksDates);
+        loaded.logIfProviderDiffers(material);
         material = loaded;
         certificates = loaded.certificates();
         loaded.logFindings();

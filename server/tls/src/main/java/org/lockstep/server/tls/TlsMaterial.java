@@ -87,7 +87,7 @@ final class TlsMaterial {
     }
 
     /** The keys. Of several, PKIX picks one that is valid and fits its purpose, as in ZooKeeper. */
-    KeyManagerFactory keyManagers() throws GeneralSecurityException, IOException {
+    KeyManagerFactory keyManagers(boolean forBoringSsl) throws GeneralSecurityException, IOException {
         // JKS accepts a chain in any order, and gives out a key without a costly derivation.
         KeyStore store = KeyStore.getInstance(config.keyStore().type().equals("BCFKS") ? "BCFKS" : "JKS");
         store.load(null, null);
@@ -98,7 +98,7 @@ final class TlsMaterial {
                     IN_MEMORY_PASSWORD,
                     entry.chain().toArray(X509Certificate[]::new));
         }
-        KeyManagerFactory factory = keys.size() > 1
+        KeyManagerFactory factory = keys.size() > 1 || !forBoringSsl
                 ? KeyManagerFactory.getInstance("PKIX")
                 : new OpenSslCachingX509KeyManagerFactory(
                         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm()));
@@ -183,8 +183,15 @@ final class TlsMaterial {
         }
     }
 
+    void logIfProviderDiffers(@Nullable TlsMaterial previous) {
+        if (previous != null && previous.provider.isBoringSsl() != provider.isBoringSsl()) {
+            LOG.info("TLS with {} now uses {}", config.keyStore(), provider.name());
+        }
+    }
+
     void logFindings() {
         provider.warnings().forEach(LOG::warn);
+        Revocation.warning(config).ifPresent(LOG::warn);
         problems().forEach(problem -> LOG.error("TLS cannot work: {}", problem));
     }
 }

@@ -18,7 +18,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.server.config.ConfigException;
@@ -80,7 +80,7 @@ final class ToolStores {
     Loaded load(boolean https, boolean checksNames, List<String> givenHosts) throws ConfigException {
         try {
             if (!text(settings, SUPPLIER).isEmpty() && !(https && mayBorrow)) {
-                return new Loaded(supplied(), true, "");
+                return new Loaded(restricted(supplied(), https), true, "");
             }
             if (https && text(settings, JDK_KEY_STORE).equals("NONE")) {
                 return new Loaded(SSLContext.getDefault(), true, ""); // a hardware token
@@ -93,11 +93,16 @@ final class ToolStores {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     keyManagers(keys), new TrustManager[] {trust(https, checksNames, givenHosts, serverKeys)}, null);
-            return new Loaded(context, !keys.isEmpty(), String.join("", skipped));
+            return new Loaded(restricted(context, https), !keys.isEmpty(), String.join("", skipped));
         } catch (GeneralSecurityException | IOException e) {
             throw new ConfigException(
                     "cannot set up TLS (" + HandshakeFailures.rootMessage(e) + "); check the key and trust stores", e);
         }
+    }
+
+    /** The listed versions and suites are for client ports. An admin port has another key, and may need others. */
+    private SSLContext restricted(SSLContext context, boolean https) throws ConfigException {
+        return https ? context : RestrictedContext.of(context, settings);
     }
 
     private SSLContext supplied() throws ConfigException {
@@ -166,13 +171,24 @@ final class ToolStores {
         TrustManagerFactory factory;
         if (store != null && (crl || ocsp)) {
             factory = Revocation.trusted(new TlsConfig(
-                    store, store, TlsConfig.ClientAuth.NONE, List.of(), List.of(), false, crl, ocsp, false, null));
+                    store,
+                    store,
+                    TlsConfig.ClientAuth.NONE,
+                    List.of(),
+                    List.of(),
+                    TlsConfig.Provider.JDK,
+                    false,
+                    crl,
+                    ocsp,
+                    false,
+                    null));
         } else {
             factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(store == null ? null : KeyFiles.authorities(store));
         }
-        return new ToolTrust.Store(store == null ? "the JDK's trust store" : store.toString(), (X509TrustManager)
-                factory.getTrustManagers()[0]);
+        return new ToolTrust.Store(
+                store == null ? "the JDK's trust store" : store.toString(),
+                (X509ExtendedTrustManager) factory.getTrustManagers()[0]);
     }
 
     private interface Loading {

@@ -11,9 +11,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
-import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ final class ToolTrust extends X509ExtendedTrustManager {
     private final List<String> givenHosts;
 
     /** A trust store, with its name for messages. */
-    record Store(String name, X509TrustManager manager) {}
+    record Store(String name, X509ExtendedTrustManager manager) {}
 
     /** The message names the cause and the remedy. */
     static final class RejectedException extends CertificateException {
@@ -62,7 +62,18 @@ final class ToolTrust extends X509ExtendedTrustManager {
         this.givenHosts = givenHosts;
     }
 
-    private void check(X509Certificate[] chain, String authType, @Nullable String peerHost)
+    /** Passes the connection to a trust manager, which applies {@code jdk.tls.disabledAlgorithms} only if it gets one. */
+    private interface ChainCheck {
+        void run(X509ExtendedTrustManager manager) throws CertificateException;
+    }
+
+    /** The trust manager would also check the host name, by stricter rules than this class. */
+    private static SSLParameters withoutNameCheck(SSLParameters parameters) {
+        parameters.setEndpointIdentificationAlgorithm("");
+        return parameters;
+    }
+
+    private void check(X509Certificate[] chain, @Nullable String peerHost, ChainCheck chainCheck)
             throws CertificateException {
         if (peerHost == null) {
             throw new CertificateException("the server's host name is not known");
@@ -72,7 +83,7 @@ final class ToolTrust extends X509ExtendedTrustManager {
         boolean local = isThisMachine(host);
         boolean own = local && ownCertificates.contains(certificate);
         if (!own || !trustsOwn) {
-            checkIssuer(chain, authType);
+            checkIssuer(chain, chainCheck);
         }
         List<String> hosts = givenHosts.isEmpty() ? List.of(host) : givenHosts;
         Stream<String> aliases = local ? Stream.concat(Stream.of("localhost"), serverHosts.stream()) : Stream.empty();
@@ -85,14 +96,14 @@ final class ToolTrust extends X509ExtendedTrustManager {
         }
     }
 
-    private void checkIssuer(X509Certificate[] chain, String authType) throws RejectedException {
+    private void checkIssuer(X509Certificate[] chain, ChainCheck chainCheck) throws RejectedException {
         List<String> failures = new ArrayList<>();
         for (Store store : stores) {
             try {
                 if (store.manager().getAcceptedIssuers().length == 0) {
                     throw new CertificateException("it contains no trusted certificate");
                 }
-                store.manager().checkServerTrusted(chain, authType);
+                chainCheck.run(store.manager());
                 return;
             } catch (CertificateException e) {
                 failures.add(store.name() + ": " + HandshakeFailures.rootMessage(e));
@@ -134,18 +145,24 @@ final class ToolTrust extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        check(chain, authType, ((SSLSocket) socket).getHandshakeSession().getPeerHost());
+        SSLSocket tls = (SSLSocket) socket;
+        tls.setSSLParameters(withoutNameCheck(tls.getSSLParameters()));
+        check(
+                chain,
+                tls.getHandshakeSession().getPeerHost(),
+                manager -> manager.checkServerTrusted(chain, authType, tls));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        check(chain, authType, engine.getPeerHost());
+        engine.setSSLParameters(withoutNameCheck(engine.getSSLParameters()));
+        check(chain, engine.getPeerHost(), manager -> manager.checkServerTrusted(chain, authType, engine));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        check(chain, authType, null);
+        check(chain, null, manager -> manager.checkServerTrusted(chain, authType));
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.lockstep.cli.connect;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +15,7 @@ import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.server.tls.RestrictedContext;
 import org.lockstep.server.tls.ToolTls;
 
 /**
@@ -50,13 +52,17 @@ public final class ZooKeeperClientTls implements Supplier<SSLContext> {
                 .tls()
                 .contextFor(
                         servers.stream().map(InetSocketAddress::getHostString).toList());
-        return Map.of(
+        Map<String, String> properties = new HashMap<>(Map.of(
                 ZKClientConfig.SECURE_CLIENT,
                 "true",
                 ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET,
                 "org.apache.zookeeper.ClientCnxnSocketNetty",
                 "zookeeper.ssl.context.supplier.class",
-                ZooKeeperClientTls.class.getName());
+                ZooKeeperClientTls.class.getName()));
+        if (context instanceof RestrictedContext restricted) {
+            properties.putAll(restricted.clientProperties());
+        }
+        return properties;
     }
 
     private static List<InetSocketAddress> servers(String connectString) {
