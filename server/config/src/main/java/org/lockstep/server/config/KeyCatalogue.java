@@ -11,27 +11,31 @@ import java.util.TreeSet;
 /**
  * ZooKeeper's keys that Lockstep does not act on, in three classes: those that mean nothing here (snapshots, ZAB, thread
  * counts), those whose feature is not built yet and may be left out without harm, and those that would weaken security or
- * safety if they were passed over in silence, so that a server must refuse them.
+ * safety if they were passed over in silence, so that a server must refuse them or {@linkplain IgnoredKeys warn}.
  */
 final class KeyCatalogue {
     /** Nothing in Lockstep corresponds: harmless. A trailing dot marks a prefix. */
     private static final Set<String> NO_EFFECT = Set.of("initLimit", "syncLimit", "connectToLearnerMasterLimit", "electionAlg",
         "group.", "weight.", "quorumListenOnAllIPs", "peerType", "syncEnabled", "autopurge.", "snapCount", "snapSizeLimitInKb",
         "txnLogSizeLimitInKb", "preAllocSize", "commitLogCount", "snapshotSizeFactor", "maxResponseCacheSize",
-        "maxGetChildrenResponseCacheSize", "flushDelay", "maxWriteQueuePollTime", "maxBatchSize", "emulate353TTLNodes",
+        "maxGetChildrenResponseCacheSize", "flushDelay", "maxWriteQueuePollTime", "maxBatchSize",
         "enableEagerACLCheck", "digest.enabled", "closeSessionTxn.enabled", "serializeLastProcessedZxid.enabled",
-        "snapshot.", "db.autocreate", "serverCnxnFactory", "nio.", "commitProcessor.", "tcpKeepAlive", "leaderServes",
+        "snapshot.", "nio.", "commitProcessor.", "tcpKeepAlive",
         "cnxTimeout", "quorumCnxnTimeoutMs", "fastleader.", "leader.", "observer.", "learner.",
-        "observerMasterPort", "multiAddress.", "watchManagerName", "jvm.pause.", "quorum.", "sslQuorum",
-        "sslQuorumReloadCertFiles", "ssl.", "client.certReload", "secureClientPortAddress", "ioThreads",
-        "portUnification", "netty.", "messageTracker.", "pathStats.enabled",
-        "localSessionsEnabled", "localSessionsUpgradingEnabled", "IPAuthenticationProvider.",
-        "readonlymode.enabled", "kerberos.", "sasl.", "allowSaslFailedClients", "letAnySaslUserDoX",
-        "X509AuthenticationProvider.", "SASLAuthenticationProvider.", "jute.maxbuffer.extrasize",
-        "syncSnapshot.", "follower.", "learnerAsyncSending", "intBufferStartingSizeBytes", "security.");
+        "multiAddress.", "watchManagerName", "jvm.pause.", "netty.", "messageTracker.", "pathStats.",
+        "localSessionsEnabled", "localSessionsUpgradingEnabled", "readonlymode.enabled", "jute.maxbuffer.extrasize",
+        "syncSnapshot.", "follower.", "learnerAsyncSending", "intBufferStartingSizeBytes",
+        // Keys for security are listed one by one, so that a misspelled one is reported.
+        "ssl.handshakeDetectionTimeoutMillis", "ssl.quorum.handshakeDetectionTimeoutMillis", "ssl.quorum.authProvider",
+        "kerberos.minReLoginTimeMs", "kerberos.shutdownTimeoutMs", "requireKerberosConfig", "sasl.client", "sasl.client.",
+        "sasl.clientconfig", "IPAuthenticationProvider.skipxforwardedfor");
+
+    /** Settings of Lockstep's that only a server with TLS, or in an ensemble, reads. */
+    private static final Set<Setting.Section> UNREAD_IF_OFF = Set.of(Setting.Section.TLS, Setting.Section.PEER_TLS,
+        Setting.Section.PEER_SASL);
 
     /** Not built yet; a server without it still serves its clients rightly. */
-    private static final Set<String> NOT_BUILT = Set.of("admin.", "metricsProvider.", "oraclePath");
+    private static final Set<String> NOT_BUILT = Set.of("admin.", "metricsProvider.");
 
     /** Keys of the throttles to which nothing corresponds; the others are settings. */
     private static final Set<String> NO_SUCH_THROTTLE = Set.of(
@@ -42,7 +46,7 @@ final class KeyCatalogue {
 
     /** On the command line only: what the start scripts of both set, and what concerns the clients of the same JVM flags. */
     private static final Set<String> NOT_OF_THE_SERVER = Set.of("log.", "root.", "console.", "tracelog.", "jmx.", "client.",
-        "clientCnxnSocket", "request.timeout", "server.principal", "server.realm", "kinit", "disableAutoWatchReset");
+        "clientCnxnSocket", "request.timeout", "server.principal", "server.realm", "disableAutoWatchReset");
 
     private static final String SASL_PROVIDER = "org.apache.zookeeper.server.auth.SASLAuthenticationProvider";
 
@@ -54,6 +58,7 @@ final class KeyCatalogue {
         "org.apache.zookeeper.server.auth.X509AuthenticationProvider");
 
     private final TreeSet<String> noEffect = new TreeSet<>();
+    private final TreeSet<String> consequences = new TreeSet<>();
     private final TreeSet<String> notBuilt = new TreeSet<>();
     private final TreeMap<String, String> unknown = new TreeMap<>();
     private final TreeSet<String> unknownFlags = new TreeSet<>();
@@ -62,24 +67,27 @@ final class KeyCatalogue {
     KeyCatalogue(ConfigSource source) {
         Properties file = source.file();
         for (String key : file.stringPropertyNames()) {
-            if (!source.wasAsked(key) && !ServerLines.isServerKey(key) && !isKnown(key, key, source.given(key))) {
+            if (!source.wasAsked(key) && !ServerLines.isServerKey(key) && !isKnown(source, key, key)) {
                 unknown.put(key, source.given(key));
             }
         }
         for (String key : source.commandLineKeys()) {
-            if (!source.wasAsked(key) && !matches(NOT_OF_THE_SERVER, key) && !isKnown(key, "-D" + ConfigSource.PREFIX + key,
-                    source.given(key))) {
+            if (!source.wasAsked(key) && !matches(NOT_OF_THE_SERVER, key) && !isKnown(source, key, "-D" + ConfigSource.PREFIX + key)) {
                 unknownFlags.add("-D" + ConfigSource.PREFIX + key);
             }
         }
     }
 
-    private boolean isKnown(String key, String shown, String value) {
-        if (matches(NO_EFFECT, key) || NO_SUCH_THROTTLE.contains(key)) {
+    private boolean isKnown(ConfigSource source, String key, String shown) {
+        Setting setting = KeySpelling.setting(key);
+        if (IgnoredKeys.has(key)) {
+            IgnoredKeys.warning(source, key).ifPresentOrElse(consequences::add, () -> noEffect.add(shown));
+        } else if (matches(NO_EFFECT, key) || NO_SUCH_THROTTLE.contains(key)
+                || setting != null && setting.key.equals(key) && UNREAD_IF_OFF.contains(setting.section)) {
             noEffect.add(shown);
         } else if (!matches(NOT_BUILT, key)) {
             return false;
-        } else if (!value.equalsIgnoreCase("false")) {
+        } else if (!source.given(key).equalsIgnoreCase("false")) {
             notBuilt.add(shown);
         }
         return true;
@@ -137,7 +145,7 @@ final class KeyCatalogue {
 
     /** Lines of warning for the log; empty when there is nothing to say. */
     List<String> warnings(ConfigSource source) {
-        List<String> lines = new ArrayList<>();
+        List<String> lines = new ArrayList<>(consequences);
         if (!notBuilt.isEmpty()) {
             lines.add("these ZooKeeper settings are not implemented and are ignored: " + String.join(", ", notBuilt));
         }
