@@ -195,11 +195,12 @@ class SaslClientTest {
                 assertEquals(only("carol"), client(kerberized, "carol", KeeperState.SaslAuthenticated).getACL("/hers", null));
                 cleanup.closeAll();
             }
-            try (ServerProcess hostless = server("hostless", jaas, List.of("-Djava.security.krb5.conf=" + kdc.clientConfig),
+            try (ServerProcess hostless = server("hostless", jaas, List.of("-Djava.security.krb5.conf=" + kdc.clientConfig,
+                    "-Dzookeeper.security.auth_to_local=RULE:[2:$1@$0](.*@EXAMPLE.COM)s/@.*/-mapped/DEFAULT"),
                     Map.of("kerberos.removeHostFromPrincipal", "true"))) {
                 ZooKeeper dave = client(hostless, "dave/admin", KeeperState.SaslAuthenticated);
                 dave.create("/his", new byte[0], ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
-                assertEquals(only("dave@" + Kdc.REALM), dave.getACL("/his", null));
+                assertEquals(only("dave-mapped@" + Kdc.REALM), dave.getACL("/his", null));
                 cleanup.closeAll();
             }
         } finally {

@@ -38,6 +38,7 @@ final class Credentials {
         sasl = SaslLogin.open(config.sasl());
         if (sasl != null) {
             closer.add(sasl);
+            warnIfFipsForbids(sasl.usesPasswords(), "clients");
         }
         providers = Providers.open(config.authProviders(), config.authProviderPath(), server);
         if (providers != null) {
@@ -66,7 +67,18 @@ final class Credentials {
         PeerTlsConfig tls = config.peerTls();
         PeerSaslConfig proofs = config.peerSasl();
         peerTls = tls == null ? null : openPeerTls(tls);
-        return PeerSecurity.of(peerTls, proofs == null ? null : closer.add(new PeerSasl(proofs)));
+        PeerSasl peerSasl = proofs == null ? null : closer.add(new PeerSasl(proofs));
+        warnIfFipsForbids(peerSasl != null && peerSasl.usesPasswords(), "servers");
+        return PeerSecurity.of(peerTls, peerSasl);
+    }
+
+    private void warnIfFipsForbids(boolean usesPasswords, String who) {
+        if (usesPasswords && config.fipsMode()) {
+            LOG.warn(
+                    "Despite fips-mode=true, {} can log in with DIGEST-MD5, which ZooKeeper would refuse; remove the"
+                            + " passwords from the JAAS file to prevent that",
+                    who);
+        }
     }
 
     /** Null if the stores cannot be loaded and only {@code portUnification} needs them, which allows plain text. */

@@ -32,7 +32,8 @@ public final class ProofTarget implements Target {
     public boolean take(byte[] input) throws Exception {
         JaasSection section = new JaasSection("QuorumLearner", new AppConfigurationEntry("module", LoginModuleControlFlag.REQUIRED,
                 Map.of("username", "server", "password", "secret")));
-        EmbeddedChannel dialer = new EmbeddedChannel(new DialerProof(SaslProver.of(section, NAMES, ""), "host", Runnable::run), new Told());
+        SaslProver prover = SaslProver.of(section, NAMES, "", new CanonicalHosts(false, Runnable::run));
+        EmbeddedChannel dialer = new EmbeddedChannel(new DialerProof(prover, "host", Runnable::run), new Told());
         say(dialer, input);
         EmbeddedChannel arrival = new EmbeddedChannel(new ArrivalProof(SaslAcceptor.ofPasswords(USERS, NAMES), Runnable::run), new Told());
         boolean taken = say(arrival, input);

@@ -216,7 +216,7 @@ final class ConfigReader {
             }
         } catch (IllegalArgumentException e) {
             source.refuse(source.bad(Setting.KERBEROS_RULES.key, rules, "has an invalid rule at " + e.getMessage(),
-                "write RULE:[1:$1@$0](regex)s/regex/name/ or DEFAULT, separated by spaces"));
+                "write RULE:[1:$1@$0](regex)s/regex/name/ or DEFAULT, one after the other"));
         }
     }
 

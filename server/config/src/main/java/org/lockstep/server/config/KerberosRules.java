@@ -12,15 +12,16 @@ import java.util.regex.PatternSyntaxException;
  */
 public final class KerberosRules {
     private static final Pattern RULE = Pattern.compile(
-        "\\s*(?:(DEFAULT)|RULE:\\[(\\d+):([^]]*)](?:\\(([^)]*)\\))?(?:s/([^/]*)/([^/]*)/(g)?)?)(?:\\s+|$)");
-    private static final Pattern PARAMETER = Pattern.compile("\\$(\\d)");
+        "\\s*(?:(DEFAULT)|RULE:\\[(\\d+):([^]]*)](?:\\(([^)]*)\\))?(?:s/([^/]*)/([^/]*)/(g)?)?)\\s*");
+    private static final Pattern PARAMETER = Pattern.compile("\\$(\\d*)");
+    private static final int DEFAULT = -1;
 
     private final List<Rule> rules;
 
     /**
      * One rule.
      *
-     * @param parts how many parts the principal's name has; 0 for {@code DEFAULT}: the first part, in the own realm
+     * @param parts how many parts the principal's name has; {@link #DEFAULT} for that rule: the first part, in the own realm
      * @param form {@code $0} stands for the realm, {@code $1} for the first part
      * @param fits what the outcome of {@code form} must be; null for anything
      * @param from what is replaced in it by {@code to}; null for nothing
@@ -37,7 +38,7 @@ public final class KerberosRules {
         Matcher rule = RULE.matcher(text);
         int end = 0;
         while (end < text.length() && rule.find(end) && rule.start() == end) {
-            found.add(rule.group(1) != null ? new Rule(0, null, null, null, null, false)
+            found.add(rule.group(1) != null ? new Rule(DEFAULT, null, null, null, null, false)
                 : new Rule(Integer.parseInt(rule.group(2)), rule.group(3), pattern(rule.group(4)), pattern(rule.group(5)), rule.group(6),
                     rule.group(7) != null));
             end = rule.end();
@@ -72,8 +73,16 @@ public final class KerberosRules {
      * @param ownRealm that of this server
      */
     public String shortName(List<String> parts, String realm, String ownRealm) {
+        try {
+            return firstMatch(parts, realm, ownRealm);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException noSuchPartOrGroup) {
+            return null; // as in ZooKeeper, a later rule gets no chance
+        }
+    }
+
+    private String firstMatch(List<String> parts, String realm, String ownRealm) {
         for (Rule rule : rules) {
-            String name = rule.parts() == 0 ? realm.equals(ownRealm) ? parts.get(0) : null
+            String name = rule.parts() == DEFAULT ? realm.equals(ownRealm) ? parts.get(0) : null
                 : rule.parts() == parts.size() ? apply(rule, parts, realm) : null;
             if (name != null) {
                 return name.isEmpty() || name.indexOf('/') >= 0 || name.indexOf('@') >= 0 ? null : name;
@@ -85,7 +94,7 @@ public final class KerberosRules {
     private static String apply(Rule rule, List<String> parts, String realm) {
         String name = PARAMETER.matcher(rule.form()).replaceAll(parameter -> {
             int number = Integer.parseInt(parameter.group(1));
-            return Matcher.quoteReplacement(number == 0 ? realm : number <= parts.size() ? parts.get(number - 1) : "");
+            return Matcher.quoteReplacement(number == 0 ? realm : parts.get(number - 1));
         });
         if (rule.fits() != null && !rule.fits().matcher(name).matches()) {
             return null;

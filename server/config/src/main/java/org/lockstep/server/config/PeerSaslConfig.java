@@ -8,7 +8,8 @@ package org.lockstep.server.config;
  * @param learnerSection of the JAAS file: what this server proves itself with
  * @param serverSection what it checks others by
  * @param servicePrincipal the others' principal of Kerberos, where {@code _HOST} stands for the host of each
+ * @param canonicalHosts principals have the reverse DNS names of the hosts
  * @param threads for proofs under way to others
  */
 public record PeerSaslConfig(boolean dials, boolean required, String learnerSection, String serverSection, String servicePrincipal,
-    int threads) {}
+    boolean canonicalHosts, int threads) {}

@@ -280,7 +280,8 @@ public final class ServerConfig {
         return !Boolean.TRUE.equals(values.get(Setting.QUORUM_SASL)) ? null
             : new PeerSaslConfig((Boolean) values.get(Setting.QUORUM_SASL_DIALS), (Boolean) values.get(Setting.QUORUM_SASL_REQUIRED),
                 (String) values.get(Setting.QUORUM_SASL_LEARNER_SECTION), (String) values.get(Setting.QUORUM_SASL_SERVER_SECTION),
-                (String) values.get(Setting.QUORUM_SASL_PRINCIPAL), (Integer) values.get(Setting.QUORUM_SASL_THREADS));
+                (String) values.get(Setting.QUORUM_SASL_PRINCIPAL), (Boolean) values.get(Setting.KERBEROS_CANONICAL_HOSTS),
+                (Integer) values.get(Setting.QUORUM_SASL_THREADS));
     }
 
     /** {@code audit.enable}: the log tells who has changed what. */
@@ -312,6 +313,10 @@ public final class ServerConfig {
     /** {@code sessionSecretUse}: accepted, given or required. */
     public String sessionSecretUse() {
         return text(Setting.SESSION_SECRET_USE);
+    }
+
+    public boolean fipsMode() {
+        return (Boolean) values.get(Setting.FIPS_MODE);
     }
 
     /** How clients can prove by SASL who they are. */

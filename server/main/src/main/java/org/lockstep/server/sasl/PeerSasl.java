@@ -27,6 +27,7 @@ public final class PeerSasl implements PeerSecurity, AutoCloseable {
     private final PeerSaslConfig config;
     private final SaslAcceptor acceptor;
     private final SaslProver prover;
+    private final CanonicalHosts hosts;
     /** A KDC that does not answer holds up only who dials. */
     private final ExecutorService dialing;
     private final ExecutorService checking = Executors.newSingleThreadExecutor(new DefaultThreadFactory("lockstep-peer-check", true));
@@ -38,16 +39,21 @@ public final class PeerSasl implements PeerSecurity, AutoCloseable {
         Map<String, String> passwords = server.passwords();
         acceptor = passwords.isEmpty() ? SaslAcceptor.ofKerberos(server, ClientNames.AS_THEY_ARE)
                 : SaslAcceptor.ofPasswords(passwords, DIGEST_NAMES);
-        prover = SaslProver.of(JaasSection.require(config.learnerSection(), "quorum.auth.enableSasl=true"), DIGEST_NAMES,
-                config.servicePrincipal());
         ThreadPoolExecutor threads = new ThreadPoolExecutor(config.threads(), config.threads(), IDLE_SECONDS, TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(), new DefaultThreadFactory("lockstep-peer-prove", true));
         threads.allowCoreThreadTimeOut(true);
         dialing = threads;
+        hosts = new CanonicalHosts(config.canonicalHosts() && !usesPasswords(), dialing);
+        prover = SaslProver.of(JaasSection.require(config.learnerSection(), "quorum.auth.enableSasl=true"), DIGEST_NAMES,
+                config.servicePrincipal(), hosts);
         LOG.info("SASL between servers enabled, using {}{}", acceptor.mechanism(), config.required() ? ""
                 : config.dials() ? "; other servers may connect without it (quorum.auth.serverRequireSasl)"
                 : "; this server connects without it (quorum.auth.learnerRequireSasl), other servers may connect "
                         + "with or without it");
+    }
+
+    public boolean usesPasswords() {
+        return acceptor.principal() == null;
     }
 
     @Override
@@ -57,6 +63,7 @@ public final class PeerSasl implements PeerSecurity, AutoCloseable {
 
     @Override
     public void guardDial(Channel channel, PeerAddress peer) {
+        hosts.refresh(peer.host()); // for when that server connects to this one
         if (config.dials()) {
             channel.pipeline().addLast(new DialerProof(prover, peer.host(), dialing));
         }
@@ -68,7 +75,7 @@ public final class PeerSasl implements PeerSecurity, AutoCloseable {
         if (name == null) {
             return config.required() ? "it has not authenticated with SASL, which quorum.auth.serverRequireSasl=true requires" : null;
         }
-        return acceptor.principal() == null || hostOf(name).equalsIgnoreCase(claimed.host()) ? null
+        return usesPasswords() || hosts.matches(hostOf(name), claimed.host()) ? null
                 : "its Kerberos principal " + name + " does not match " + claimed.host() + ", the configured host of that server";
     }
 

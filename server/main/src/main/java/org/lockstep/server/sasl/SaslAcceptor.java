@@ -2,6 +2,7 @@ package org.lockstep.server.sasl;
 
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
+import java.util.List;
 import java.util.Map;
 import javax.security.auth.Subject;
 import javax.security.auth.kerberos.KerberosPrincipal;
@@ -45,10 +46,19 @@ final class SaslAcceptor {
                 throw new LoginException("the principal " + principal + " has no host part; it must have the form zookeeper/host");
             }
             return new SaslAcceptor(Map.of(), null, subject, principal,
-                    new ClientNames(principal.getRealm(), names.removesHost(), names.removesRealm(), names.rules()));
+                    new ClientNames(localRealms(principal), names.removesHost(), names.removesRealm(), names.rules()));
         } catch (LoginException e) {
             throw new ConfigException("section " + section.name() + " of the JAAS file gives this server neither "
                     + "users nor a principal: " + e.getMessage() + "; check its keyTab and principal", e);
+        }
+    }
+
+    /** ZooKeeper goes by the default realm of krb5.conf. Lockstep has always accepted the realm of its own principal. */
+    private static List<String> localRealms(KerberosPrincipal own) {
+        try {
+            return List.of(new KerberosPrincipal("anybody").getRealm(), own.getRealm());
+        } catch (IllegalArgumentException noDefaultRealm) {
+            return List.of(own.getRealm());
         }
     }
 
@@ -83,7 +93,8 @@ final class SaslAcceptor {
     @SuppressWarnings({"deprecation", "removal"})
     static <T> T as(Subject subject, PrivilegedExceptionAction<T> action) throws SaslException {
         try {
-            return Subject.doAs(subject, action);
+            // The system's Kerberos library finds its own keys and tickets, but only if there is no subject.
+            return Subject.doAs(Boolean.getBoolean("sun.security.jgss.native") ? null : subject, action);
         } catch (PrivilegedActionException e) {
             throw e.getCause() instanceof SaslException known ? known : new SaslException(e.getCause().getMessage(), e.getCause());
         }

@@ -1,6 +1,7 @@
 package org.lockstep.server.sasl;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -53,9 +54,13 @@ public final class SaslLogin implements SaslServers, AutoCloseable {
             return new SaslLogin(SaslAcceptor.ofPasswords(passwords, DIGEST_NAMES));
         }
         SaslAcceptor acceptor = SaslAcceptor.ofKerberos(section,
-                new ClientNames(null, config.removesHost(), config.removesRealm(), config.rules()));
+                new ClientNames(List.of(), config.removesHost(), config.removesRealm(), config.rules()));
         LOG.info("SASL authentication of clients enabled: Kerberos, with service principal {}", acceptor.principal());
         return new SaslLogin(acceptor);
+    }
+
+    public boolean usesPasswords() {
+        return acceptor.principal() == null;
     }
 
     /** A thread that may wait. */

@@ -28,22 +28,25 @@ final class SaslProver {
     private final JaasSection section;
     private final SaslAcceptor.DigestNames digestNames;
     private final String servicePrincipal;
+    private final CanonicalHosts hosts;
     private Subject subject;
 
-    private SaslProver(JaasSection section, SaslAcceptor.DigestNames digestNames, String servicePrincipal) {
+    private SaslProver(JaasSection section, SaslAcceptor.DigestNames digestNames, String servicePrincipal, CanonicalHosts hosts) {
         this.section = section;
         this.digestNames = digestNames;
         this.servicePrincipal = servicePrincipal;
+        this.hosts = hosts;
     }
 
     /** @param servicePrincipal {@code name/host} of the others' principal, where {@code _HOST} stands for the host of each */
-    static SaslProver of(JaasSection section, SaslAcceptor.DigestNames digestNames, String servicePrincipal) throws ConfigException {
+    static SaslProver of(JaasSection section, SaslAcceptor.DigestNames digestNames, String servicePrincipal, CanonicalHosts hosts)
+            throws ConfigException {
         boolean hasPassword = section.option("username") != null && section.option("password") != null;
         if (!hasPassword && section.option("principal") == null) {
             throw new ConfigException("section " + section.name() + " of the JAAS file has no credentials for this server; add "
                     + "username and password, or a Kerberos principal and keyTab");
         }
-        return new SaslProver(section, digestNames, servicePrincipal);
+        return new SaslProver(section, digestNames, servicePrincipal, hosts);
     }
 
     private boolean hasPassword() {
@@ -61,7 +64,7 @@ final class SaslProver {
 
         private Proof(String host) throws SaslException {
             as = hasPassword() ? new Subject() : loggedIn();
-            client = SaslAcceptor.as(as, () -> hasPassword() ? ofPassword() : ofKerberos(host));
+            client = SaslAcceptor.as(as, () -> hasPassword() ? ofPassword() : ofKerberos(hosts.lookUp(host)));
             if (client == null) {
                 throw new SaslException("this JVM does not support " + mechanism());
             }

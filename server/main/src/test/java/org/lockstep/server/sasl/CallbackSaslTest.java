@@ -94,7 +94,7 @@ class CallbackSaslTest {
         private final PeerSasl sasl;
 
         Server(PeerAddress self, PeerAddress other, boolean dialsWithSasl) throws Exception {
-            sasl = new PeerSasl(new PeerSaslConfig(dialsWithSasl, false, "section", "section", "", 1));
+            sasl = new PeerSasl(new PeerSaslConfig(dialsWithSasl, false, "section", "section", "", false, 1));
             TcpOptions options = TcpOptions.of(self, List.of(other))
                     .withTimes(PATIENCE_MILLIS, PATIENCE_MILLIS, PATIENCE_MILLIS)
                     .withSecurity(sasl);

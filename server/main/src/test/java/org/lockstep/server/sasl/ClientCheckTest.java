@@ -3,6 +3,7 @@ package org.lockstep.server.sasl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.util.List;
 import java.util.Map;
 import javax.security.auth.callback.Callback;
 import javax.security.sasl.AuthorizeCallback;
@@ -12,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class ClientCheckTest {
     private static AuthorizeCallback askToBeAdmin(String principal) throws Exception {
         AuthorizeCallback request = new AuthorizeCallback(principal, "admin@EXAMPLE.ORG");
-        new ClientCheck(Map.of(), new ClientNames("EXAMPLE.ORG", false, false, null)).handle(new Callback[] {request});
+        new ClientCheck(Map.of(), new ClientNames(List.of("EXAMPLE.ORG"), false, false, null))
+                .handle(new Callback[] {request});
         return request;
     }
 

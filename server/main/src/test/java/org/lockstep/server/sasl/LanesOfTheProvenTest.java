@@ -94,7 +94,7 @@ class LanesOfTheProvenTest {
         private TcpTransport tcp;
 
         Server(PeerAddress self, PeerAddress other, String password, boolean proves) throws Exception {
-            sasl = new PeerSasl(new PeerSaslConfig(proves, proves, password, password, "", 1));
+            sasl = new PeerSasl(new PeerSaslConfig(proves, proves, password, password, "", false, 1));
             TcpOptions options = TcpOptions.of(self, List.of(other)).withTimes(60_000, 60_000, 1000);
             TcpTransport.open(group.next(), new MemberId(self.serverId(), UUID.randomUUID(), 1), null,
                     options.withSecurity(PeerSecurity.of(this, sasl)), new Random(1), this, opened -> tcp = opened);

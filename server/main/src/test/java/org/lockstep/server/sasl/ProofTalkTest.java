@@ -42,7 +42,8 @@ class ProofTalkTest {
     private EmbeddedChannel dialer(String password) throws Exception {
         JaasSection section = new JaasSection("QuorumLearner", new AppConfigurationEntry("module", LoginModuleControlFlag.REQUIRED,
                 Map.of("username", "server", "password", password)));
-        EmbeddedChannel dialer = new EmbeddedChannel(new DialerProof(SaslProver.of(section, NAMES, ""), "host", Runnable::run),
+        SaslProver prover = SaslProver.of(section, NAMES, "", new CanonicalHosts(false, Runnable::run));
+        EmbeddedChannel dialer = new EmbeddedChannel(new DialerProof(prover, "host", Runnable::run),
                 toldDialer);
         dialer.writeOneOutbound(Unpooled.copiedBuffer(HELLO, StandardCharsets.US_ASCII));
         dialer.flushOutbound();
