@@ -6,6 +6,7 @@ import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.config.SessionPasswords;
 import org.lockstep.replica.settings.ReplicaOptions;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.config.SessionSecrets;
 import org.lockstep.wire.door.DoorOptions;
 
 /** What the parts of a server are told of its configuration. */
@@ -26,9 +27,12 @@ final class ConfiguredOptions {
     }
 
     private static SessionPasswords passwords(ServerConfig config) {
-        String use = config.sessionSecretUse();
-        return config.sessionSecret() == null ? SessionPasswords.ZOOKEEPERS
-                : SessionPasswords.of(config.sessionSecret().text(), !use.equals("accepted"), use.equals("required"));
+        SessionSecrets secrets = config.sessionSecrets();
+        if (secrets.secret() == null) {
+            return SessionPasswords.ZOOKEEPERS;
+        }
+        SessionPasswords passwords = SessionPasswords.of(secrets.secret().text(), secrets.isIssued(), secrets.isRequired());
+        return secrets.accepted() == null ? passwords : passwords.alsoAccepting(secrets.accepted().text());
     }
 
     static ReplicaOptions replica(ServerConfig config, int slotBytesMax) {

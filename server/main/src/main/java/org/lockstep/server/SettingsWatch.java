@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.ServerSettings;
@@ -36,6 +37,7 @@ final class SettingsWatch {
     private final Replica replica;
     private final long startNanos;
     private final IntConsumer levelReached;
+    private final SessionSecretWatch sessionSecrets;
     private @Nullable SharedSettings logged;
     private List<String> differences = List.of();
     private int unchangedChecks;
@@ -52,6 +54,7 @@ final class SettingsWatch {
         this.replica = replica;
         this.startNanos = startNanos;
         this.levelReached = levelReached;
+        sessionSecrets = new SessionSecretWatch(config.get(), replica.configuration());
         configure();
         replica.configuration()
                 .announce(MAX_UNSYNCED_KEY, Integer.toString(config.get().maxUnsyncedMillis()));
@@ -88,6 +91,7 @@ final class SettingsWatch {
         SettingsStatus status = status(config.get(), replica);
         logChanges(status.inForce());
         logDifferences(status);
+        sessionSecrets.check(config.get(), status.sessionSecretProblems());
     }
 
     static SettingsStatus status(ServerConfig config, Replica replica) {
@@ -98,7 +102,11 @@ final class SettingsWatch {
                 serverIds,
                 replica.configuration()::announced,
                 maxUnsyncedMillis(config, replica),
-                replica.state().keeperExtensions().isBlocked());
+                replica.state().keeperExtensions().isBlocked(),
+                SessionSecretWatch.problems(
+                        Stream.concat(serverIds.stream(), Stream.of(config.serverId()))
+                                .toList(),
+                        replica.configuration()::announced));
     }
 
     private static int maxUnsyncedMillis(ServerConfig config, Replica replica) {

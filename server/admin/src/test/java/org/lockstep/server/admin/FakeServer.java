@@ -101,7 +101,7 @@ public final class FakeServer implements ServerFacts {
 
     @Override
     public SettingsStatus settings() {
-        return new SettingsStatus(config().sharedSettings(), List.of(), List.of(), config().maxUnsyncedMillis(), false);
+        return new SettingsStatus(config().sharedSettings(), List.of(), List.of(), config().maxUnsyncedMillis(), false, List.of());
     }
 
     @Override

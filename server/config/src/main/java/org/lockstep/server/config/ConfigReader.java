@@ -1,11 +1,8 @@
 package org.lockstep.server.config;
 
-import java.io.CharConversionException;
 import java.io.File;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -21,14 +18,11 @@ import java.util.stream.Stream;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.state.requests.RemovalBudget;
 import org.lockstep.wire.MemoryShare;
-import org.lockstep.wire.TextFiles;
 
 /** Turns properties into a {@link ServerConfig}: every default, range and contradiction is here. */
 final class ConfigReader {
     /** Names the directory that relative data directories start from; the start scripts set it to the installation. */
     static final String HOME_PROPERTY = "lockstep.home";
-
-    private static final int SECRET_LETTERS_MIN = 16;
 
     private final ConfigSource source;
     private final Properties system;
@@ -152,7 +146,7 @@ final class ConfigReader {
         source.keep(Setting.FEATURE_LEVEL, source.attempt(() -> FeatureLevelConfig.read(source), FeatureLevelConfig.AUTO));
         new TlsReader(source).readForAdmin();
         Fallbacks.readHttpPorts(source);
-        source.keep(Setting.SESSION_SECRET_FILE, source.attempt(this::sessionSecret, null));
+        SessionSecrets.read(source);
         readDigest();
         source.keep(Setting.AUTH_PROVIDERS, KeyCatalogue.authProviders(source));
         source.keep(Setting.AUTH_PROVIDER_PATH, source.attempt(this::authProviderPath, List.of()));
@@ -334,48 +328,6 @@ final class ConfigReader {
         if (min > max) {
             source.refuse(new ConfigException(source.name() + ": minSessionTimeout=" + min + " is larger than maxSessionTimeout="
                 + max + "; correct one of them (their defaults are 2 and 20 times tickTime=" + tick + ")"));
-        }
-    }
-
-    private SessionSecret sessionSecret() throws ConfigException {
-        String file = source.text(Setting.SESSION_SECRET_FILE.key);
-        String use = source.text(Setting.SESSION_SECRET_USE.key);
-        if (use != null && !List.of("accepted", "given", "required").contains(use)) {
-            throw source.bad(Setting.SESSION_SECRET_USE.key, use, "is not a valid value", "choose accepted, given or required");
-        }
-        source.keep(Setting.SESSION_SECRET_USE, use == null ? Setting.SESSION_SECRET_USE.absent : use);
-        if (file == null) {
-            if (use != null) {
-                throw source.bad(Setting.SESSION_SECRET_USE.key, use, "needs a secret", "add sessionSecretFile=FILE");
-            }
-            return null;
-        }
-        byte[] bytes;
-        try {
-            bytes = Files.readAllBytes(source.path(Setting.SESSION_SECRET_FILE.key, file));
-        } catch (IOException e) {
-            throw source.bad(Setting.SESSION_SECRET_FILE.key, file, "cannot be read",
-                "give a file that the server's user can read");
-        }
-        // The passwords of live sessions derive from this text: decoding it in any other way would expire them.
-        String text = new String(bytes, StandardCharsets.UTF_8).strip();
-        if (text.length() < SECRET_LETTERS_MIN) {
-            throw source.bad(Setting.SESSION_SECRET_FILE.key, file, "holds fewer than " + SECRET_LETTERS_MIN + " characters",
-                "fill it with: openssl rand -base64 32");
-        }
-        if (dependsOnEncoding(bytes, text)) {
-            source.warnings().add(source.place(Setting.SESSION_SECRET_FILE.key) + ": " + file + " has a byte order mark, CRLF"
-                + " line endings or an encoding other than UTF-8, which is part of the secret; copy the file to all servers"
-                + " byte for byte");
-        }
-        return new SessionSecret(file, text);
-    }
-
-    private static boolean dependsOnEncoding(byte[] bytes, String text) {
-        try {
-            return !TextFiles.decode(bytes).strip().equals(text);
-        } catch (CharConversionException binary) {
-            return false;
         }
     }
 

@@ -305,14 +305,8 @@ public final class ServerConfig {
         return (List<Path>) values.get(Setting.AUTH_PROVIDER_PATH);
     }
 
-    /** What makes session passwords secret; null for those of ZooKeeper. */
-    public SessionSecret sessionSecret() {
-        return (SessionSecret) values.get(Setting.SESSION_SECRET_FILE);
-    }
-
-    /** {@code sessionSecretUse}: accepted, given or required. */
-    public String sessionSecretUse() {
-        return text(Setting.SESSION_SECRET_USE);
+    public SessionSecrets sessionSecrets() {
+        return SessionSecrets.of(values);
     }
 
     public boolean fipsMode() {

@@ -257,6 +257,8 @@ public enum Setting {
         "File with a [session secret](security.md#session-secrets) of at least 16 characters"),
     SESSION_SECRET_USE(RIGHTS, "sessionSecretUse", text("accepted, given, required"), "accepted", RESTART,
         "Rollout stage of the session secret. Only `required` protects sessions"),
+    SESSION_SECRET_ACCEPTED_FILE(RIGHTS, "sessionSecretAcceptedFile", text("a file"), "–", RESTART,
+        "File with a second secret, whose passwords are accepted while you [change the secret](security.md#change-the-session-secret)"),
     SASL_SECTION(RIGHTS, "sasl.serverconfig", text("a name"), "Server", RESTART,
         "JAAS section that enables [SASL for clients](security.md#sasl-for-clients)"),
     SASL_REQUIRED(RIGHTS, "sessionRequireClientSASLAuth", isTrue(), "false", AT_ONCE,

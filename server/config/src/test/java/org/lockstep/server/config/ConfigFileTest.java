@@ -123,11 +123,12 @@ class ConfigFileTest {
         Files.writeString(home.resolve("secret"), "the intended secret");
         String line = "sessionSecretFile=" + home.resolve("secret #2");
         assertEquals(
-                "the intended secret", read("dataDir=x", line).sessionSecret().text());
+                "the intended secret",
+                read("dataDir=x", line).sessionSecrets().secret().text());
         Files.writeString(home.resolve("secret #2"), "the secret that is in use");
         assertEquals(
                 "the secret that is in use",
-                read("dataDir=x", line).sessionSecret().text());
+                read("dataDir=x", line).sessionSecrets().secret().text());
     }
 
     @ParameterizedTest
@@ -148,7 +149,7 @@ class ConfigFileTest {
     void keepsAByteOrderMarkInTheSessionSecret() throws Exception {
         Path file = Files.writeString(home.resolve("secret"), "\uFEFF0123456789abcdef\n");
         ServerConfig config = read("dataDir=x", "sessionSecretFile=" + file);
-        assertEquals("\uFEFF0123456789abcdef", config.sessionSecret().text());
+        assertEquals("\uFEFF0123456789abcdef", config.sessionSecrets().secret().text());
         assertWarns(config, "line 3: " + file + " has a byte order mark");
     }
 

@@ -21,18 +21,20 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class SessionPasswords {
     /** As ZooKeeper has them. */
-    public static final SessionPasswords ZOOKEEPERS = new SessionPasswords(null, false, false);
+    public static final SessionPasswords ZOOKEEPERS = new SessionPasswords(null, null, false, false);
 
     private static final long SUPER_SECRET = 0xB3415C00L;
     private static final int BYTES = 16;
     private static final String ALGORITHM = "HmacSHA256";
 
     private final Mac mac;
+    private final Mac alsoAccepted;
     private final boolean given;
     private final boolean required;
 
-    private SessionPasswords(Mac mac, boolean given, boolean required) {
+    private SessionPasswords(Mac mac, Mac alsoAccepted, boolean given, boolean required) {
         this.mac = mac;
+        this.alsoAccepted = alsoAccepted;
         this.given = given;
         this.required = required;
     }
@@ -43,10 +45,19 @@ public final class SessionPasswords {
      * @param required no others are accepted
      */
     public static SessionPasswords of(String secret, boolean given, boolean required) {
+        return new SessionPasswords(mac(secret), null, given, required);
+    }
+
+    /** The same, but passwords that were made with {@code secret} match too. */
+    public SessionPasswords alsoAccepting(String secret) {
+        return new SessionPasswords(mac, mac(secret), given, required);
+    }
+
+    private static Mac mac(String secret) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM));
-            return new SessionPasswords(mac, given, required);
+            return mac;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has " + ALGORITHM, e);
         }
@@ -54,12 +65,13 @@ public final class SessionPasswords {
 
     /** What the client of this session is given. */
     public byte[] of(long sessionId) {
-        return given ? secret(sessionId) : zooKeepers(sessionId);
+        return given ? secret(mac, sessionId) : zooKeepers(sessionId);
     }
 
     public boolean matches(long sessionId, byte[] password) {
         return password != null && (!required && MessageDigest.isEqual(zooKeepers(sessionId), password)
-                || mac != null && MessageDigest.isEqual(secret(sessionId), password));
+                || mac != null && MessageDigest.isEqual(secret(mac, sessionId), password)
+                || alsoAccepted != null && MessageDigest.isEqual(secret(alsoAccepted, sessionId), password));
     }
 
     /** Whether there is a secret, which other servers may have otherwise. */
@@ -67,7 +79,7 @@ public final class SessionPasswords {
         return mac != null;
     }
 
-    private byte[] secret(long sessionId) {
+    private static byte[] secret(Mac mac, long sessionId) {
         return Arrays.copyOf(mac.doFinal(ByteBuffer.allocate(Long.BYTES).putLong(sessionId).array()), BYTES);
     }
 

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.server.admin.MissingFiles;
 import org.lockstep.server.admin.RoleText;
+import org.lockstep.server.admin.SessionSecretText;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.tls.ServerStores;
@@ -106,6 +107,7 @@ final class RoleCheck {
         if (!RoleText.field(srvr, MissingFiles.FIELD + ": ").isEmpty()) {
             report.warn("data", MissingFiles.warning("This server"));
         }
+        SessionSecretText.parse(srvr).forEach(problem -> report.warn("sessions", SessionSecretText.warning(problem)));
         RoleText.parse(srvr).ifPresent(role -> {
             if (role.ready()) {
                 report.ok(SUBJECT, role.sentences("This server"));
