@@ -36,7 +36,7 @@ final class AdminTls implements Consumer<Channel> {
         this.config = part.apply(config);
         this.takesPlainText = takesPlainText;
         this.keys = new ServerTls(this.config);
-        LOG.info("HTTPS enabled with {}, using {}", this.config.keyStore(), keys.provider());
+        LOG.info("HTTPS enabled, using {}", keys.provider());
         facts.watchExpiry(keys);
         thread.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
     }

@@ -19,7 +19,7 @@ import org.lockstep.server.config.ConfigException;
 
 /**
  * What this JVM allows in TLS. The JDK enforces that by itself. BoringSSL knows nothing of it, and can be told only the
- * TLS versions and the cipher suites of TLS 1.2. So any restriction that is not known to hold in BoringSSL rules it out.
+ * TLS versions and the cipher suites of TLS 1.2. So a restriction rules it out, unless it is known to hold.
  */
 @NullMarked
 final class JvmTlsPolicy {
@@ -28,7 +28,7 @@ final class JvmTlsPolicy {
     /** The JDK's providers that take part in TLS. One that is installed after all of them does not. */
     private static final Set<String> STANDARD_PROVIDERS = Set.of("SUN", "SunRsaSign", "SunEC", "SunJSSE", "SunJCE");
 
-    /** Entries of {@value #DISABLED} for what BoringSSL lacks, or uses only in suites and versions that we leave out. */
+    /** Entries of {@value #DISABLED} for what BoringSSL lacks, or has only in suites and versions that we omit. */
     private static final Pattern OBEYED = Pattern.compile(
             "SSLv2\\w*|SSLv3|TLSv1|TLSv1\\.1|DTLSv[0-9.]+|RC4|DES|3DES_EDE_CBC|anon|NULL|MD5withRSA|TLS_RSA_\\*"
                     + "|DSA|ECDH|DiffieHellman|DH keySize < \\d+|EC keySize < 224",

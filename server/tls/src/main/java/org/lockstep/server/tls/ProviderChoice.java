@@ -16,7 +16,7 @@ import org.lockstep.server.config.TlsConfig;
 
 /**
  * Which TLS implementation serves a configuration, and with which versions and cipher suites. BoringSSL is faster, but
- * the JDK, which ZooKeeper uses, supports more suites and key types, and obeys the {@linkplain JvmTlsPolicy JVM's policy}.
+ * the JDK, which ZooKeeper uses, supports more suites and key types, and obeys the {@link JvmTlsPolicy}.
  */
 @NullMarked
 final class ProviderChoice {
@@ -173,7 +173,7 @@ final class ProviderChoice {
         return narrowed(protocols, version -> version.equals(TLS_1_3) || ofClients.contains(version));
     }
 
-    /** Keeps all if none is wanted. A version that the JVM has disabled then fails in the handshake, which is logged. */
+    /** Keeps all if none is wanted. A version that the JVM has disabled then fails in the handshake. */
     private static List<String> narrowed(List<String> versions, Predicate<String> wanted) {
         List<String> left = versions.stream().filter(wanted).toList();
         return left.isEmpty() ? versions : left;

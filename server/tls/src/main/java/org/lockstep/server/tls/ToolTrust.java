@@ -62,7 +62,7 @@ final class ToolTrust extends X509ExtendedTrustManager {
         this.givenHosts = givenHosts;
     }
 
-    /** Passes the connection to a trust manager, which applies {@code jdk.tls.disabledAlgorithms} only if it gets one. */
+    /** Passes the connection on, because a trust manager skips {@code jdk.tls.disabledAlgorithms} without one. */
     private interface ChainCheck {
         void run(X509ExtendedTrustManager manager) throws CertificateException;
     }
