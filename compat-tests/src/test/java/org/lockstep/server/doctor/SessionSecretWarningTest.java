@@ -1,6 +1,7 @@
 package org.lockstep.server.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +84,8 @@ class SessionSecretWarningTest {
             new Operator(server, "lockstep status").sees("session secret file of server 1 is missing or invalid");
 
             Files.writeString(secretOf(0), NEW);
-            doctor.sees("would not match the one in use");
+            String first = doctor.run();
+            assertTrue(first.contains("would not match the one in use"), first);
 
             Files.writeString(
                     server.logFile().resolveSibling("zoo.cfg"),

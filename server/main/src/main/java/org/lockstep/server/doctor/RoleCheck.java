@@ -66,6 +66,7 @@ final class RoleCheck {
 
     /** Returns false if nothing listens there. */
     private boolean query(InetSocketAddress address) {
+        SecretFiles.awaitNoticed(config);
         try {
             reportResponse(srvr(address));
         } catch (ConnectException e) {
