@@ -20,7 +20,7 @@ class SecondIllnessTest {
     /** Each of the two may leave, return once, and leave again. */
     private static final int VIEW_CHANGES_MAX = 6;
 
-    /** While the other one is lossy too, only the penalty keeps a server out. It doubles, so each can return six times. */
+    /** Beside another lossy one, only its penalty keeps a server out. That doubles, so each can return six times. */
     private static final int VIEW_CHANGES_BY_THE_RULES = 2 * (1 + 2 * 6);
 
     private static Outage withSickStandby3() {

@@ -50,7 +50,9 @@ final class WaitingPings {
         appliedNanos = hasApplied ? clock.nanos() : appliedNanos;
         hasApplied = false;
         if (clock.nanos() - appliedNanos >= STALL_NANOS) {
-            List<Connection> waiting = open.stream().filter(connection -> connection.queue.size() > 1).toList();
+            List<Connection> waiting = open.stream()
+                    .filter(connection -> connection.queue.size() > 1)
+                    .toList();
             waiting.forEach(this::keepAlive);
         }
     }
@@ -62,7 +64,8 @@ final class WaitingPings {
         }
         long timeoutNanos = MILLISECONDS.toNanos(connection.session().timeoutMillis());
         long waitedNanos = clock.nanos() - first.receivedNanos();
-        long silentNanos = Math.min(waitedNanos, clock.nanos() - repliedNanos.getOrDefault(connection, first.receivedNanos()));
+        long silentNanos =
+                Math.min(waitedNanos, clock.nanos() - repliedNanos.getOrDefault(connection, first.receivedNanos()));
         if (waitedNanos < timeoutNanos / 4 || waitedNanos > timeoutNanos) {
             return;
         }

@@ -62,6 +62,7 @@ class RestoreHeartbeatsTest {
     @Test
     void heartbeatsStopWhenOtherServersMayExpireTheSession() {
         server.hold();
+        rig.run(() -> server.setSessionReportListener(note -> {})); // nor do the members' direct answers arrive
         rig.advance(RawClient.TIMEOUT_MILLIS / 3);
         long sent = sentCount();
         rig.advance(2 * RawClient.TIMEOUT_MILLIS);

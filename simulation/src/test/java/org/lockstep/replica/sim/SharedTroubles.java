@@ -203,7 +203,10 @@ final class SharedTroubles {
         probe.requireWrites(6 * 5600 * MILLI + 3 * SECOND, SECOND);
         probe.stop();
         pass(20 * SECOND);
-        require(clients.stream().allMatch(client -> client.disconnections() <= 1), "a client that has moved is not kept%n%s", simulation);
+        require(
+                clients.stream().allMatch(client -> client.disconnections() <= 1),
+                "a client that has moved is not kept%n%s",
+                simulation);
         for (SteadyClient client : clients) {
             boolean staysQuick = client.work() == Work.READS && !excused.contains(client);
             require(!staysQuick || client.longestWaitNanos() < SECOND, "a read waits for the view change");
@@ -235,7 +238,9 @@ final class SharedTroubles {
     }
 
     private void standbyOnSlowDisks(Machine victim) {
-        clients.stream().filter(client -> client.serverId() == victim.serverId()).forEach(excused::add);
+        clients.stream()
+                .filter(client -> client.serverId() == victim.serverId())
+                .forEach(excused::add);
         victim.standStill(40 * SECOND);
         pass(39 * SECOND);
         slowDisks(7 * SECOND, () -> {

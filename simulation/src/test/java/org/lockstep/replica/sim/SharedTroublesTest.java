@@ -28,7 +28,9 @@ class SharedTroublesTest {
                 "stays with a server",
                 edit("frontend/session/Sessions", "holdClients(now);", "")),
         PINGS_WAIT_FOR_WRITES(
-                Scenario.CRASH_ON_SLOW_DISKS, DISCONNECTED, edit("frontend/RequestHandler", "pipeline.waitingPings().tick(open);", "")),
+                Scenario.CRASH_ON_SLOW_DISKS,
+                DISCONNECTED,
+                edit("frontend/RequestHandler", "pipeline.waitingPings().tick(open);", "")),
         EVERY_SLOW_MEMBER_LEAVES(
                 Scenario.CRASH_ON_SLOW_DISKS,
                 "no write completes",

@@ -101,7 +101,10 @@ final class SteadyClient {
             line = new Line(frontend);
         } else if (world.now() - line.heardAt > (line.isWelcome ? 2 : 1) * THIRD_NANOS) {
             hangUp();
-        } else if (line.isWelcome && (work == Work.PIPELINES ? world.now() - line.sentAt > 500 * MILLI : line.askedAt == 0 && work != Work.IDLE)) {
+        } else if (line.isWelcome
+                && (work == Work.PIPELINES
+                        ? world.now() - line.sentAt > 500 * MILLI
+                        : line.askedAt == 0 && work != Work.IDLE)) {
             line.ask();
         } else if (line.isWelcome && world.now() - line.sentAt >= THIRD_NANOS) {
             line.send(ClientLine.request(ClientLine.PING_XID, OpCode.PING));

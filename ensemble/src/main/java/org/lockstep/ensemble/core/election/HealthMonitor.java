@@ -24,6 +24,7 @@ public final class HealthMonitor {
     private final NextSlot nextSlot;
     private final BrokenLinks links;
     private final long runningSince;
+    private long cutOffAt = Peers.NEVER;
     private long barrier = Order.NONE;
 
     private static final class Member {
@@ -99,12 +100,15 @@ public final class HealthMonitor {
         context.diskPace.waiting(view.fsyncWaitNanos());
         nextSlot.tick();
         watchHeartbeats();
+        // After a blip, links return one by one. A member that was cut off itself must not blame the last one at once.
+        cutOffAt = context.peers.hearsMajority() ? cutOffAt : context.running.now();
+        long connectedNanos = context.diskPace.isViewChangeCostly() ? context.running.now() - cutOffAt : Long.MAX_VALUE;
         for (int rank = 0; rank < members.length; rank++) {
             if (rank != view.me()) {
                 Observation seen = member(rank);
                 seen.hasExited = hasExited(rank) || isReplaced(rank);
-                seen.heartbeatSilenceNanos = heartbeatSilenceNanos(rank);
-                seen.deafNanos = deafNanos(rank);
+                seen.heartbeatSilenceNanos = Math.min(heartbeatSilenceNanos(rank), connectedNanos);
+                seen.deafNanos = Math.min(deafNanos(rank), connectedNanos);
                 seen.winsOwnLink = links.winsAgainstThis(rank);
                 seen.holdsSlotNanos = nextSlot.heldUpNanos(rank);
                 seen.fsyncStallNanos = fsyncStallNanos(rank);

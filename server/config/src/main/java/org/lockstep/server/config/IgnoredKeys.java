@@ -65,9 +65,20 @@ final class IgnoredKeys {
             new Key(
                     "emulate353TTLNodes",
                     (source, value) -> Boolean.parseBoolean(value),
-                    "TTL nodes that ZooKeeper 3.5.3 has created are not recognized as such; create them again"));
+                    "TTL nodes that ZooKeeper 3.5.3 has created are not recognized as such; create them again"),
+            separateStore("ssl.", "client.", "keyStore"),
+            separateStore("ssl.", "server.", "trustStore"),
+            separateStore("ssl.quorum.", "client.", "keyStore"),
+            separateStore("ssl.quorum.", "server.", "trustStore"));
 
     private IgnoredKeys() {}
+
+    private static Key separateStore(String prefix, String end, String store) {
+        return new Key(
+                prefix + end + store + ".location",
+                (source, value) -> !value.isEmpty(),
+                "both ends of a connection use " + prefix + store + ", whose certificates decide who can connect");
+    }
 
     static boolean has(String key) {
         return KEYS.stream().anyMatch(each -> each.name().equals(key));

@@ -385,7 +385,8 @@ public enum Setting {
     MIN_VIEW(ENSEMBLE, "minView", text("1 to the number of voters"), "a majority", RESTART,
         "[Smallest view](operations.md#minview) allowed"),
     BOOTSTRAP_EXPECT(ENSEMBLE, "bootstrap.expect", text("a majority up to all voters"), "all voters", RESTART,
-        "Empty voters needed to form the first view"),
+        "Empty voters needed to form the first view. A server that ran standalone without data needs only a majority, once"
+            + " `bootstrap.wait` has passed"),
     BOOTSTRAP_WAIT(ENSEMBLE, "bootstrap.wait", number(0, 3_600_000), "2000", RESTART,
         "How long (ms) an [empty server](operations.md#empty-servers) waits for an existing ensemble to connect. 0: off"),
     RESTART_GRACE(ENSEMBLE, "restartGrace", number(0, 3_600_000), "10000", RESTART,

@@ -48,6 +48,7 @@ class IgnoredKeysTest {
     @CsvSource({
         "letAnySaslUserDoX, anyone, not every SASL user",
         "IPAuthenticationProvider.usexforwardedfor, true, callers behind a proxy",
+        "ssl.server.trustStore.location, /etc/clients.pem, both ends of a connection use ssl.trustStore",
         "admin.rateLimiterIntervalInMS, 1000, does not limit",
         "serverCnxnFactory, com.example.Firewall, clients that it would refuse can connect",
         "leaderServes, no, every server accepts clients",

@@ -107,8 +107,16 @@ final class EarlyAnswers {
         }
     }
 
-    private static boolean isOver(Handshake handshake, long now) {
+    private boolean isOver(Handshake handshake, long now) {
         Connection connection = handshake.connection;
+        boolean isSilent = handshake.repliedNanos != handshake.sinceNanos
+                && now - handshake.repliedNanos > handshake.timeoutNanos() / 4;
+        if (connection.hasSession()
+                && connection.queue.size() > 1
+                && isSilent
+                && sessions.expiryGuard().mayAnswer(connection)) {
+            connection.sendHeartbeat(); // its first request needs another commit, and is timed only from now on
+        }
         if (connection.hasSession() || !connection.isOpen()) {
             return true;
         }
@@ -141,7 +149,8 @@ final class EarlyAnswers {
         }
         askedNanos = now;
         Renewals renewals = sessions.renewals();
-        List<Handshake> fresh = asked.stream().filter(handshake -> !handshake.isAnnounced).toList();
+        List<Handshake> fresh =
+                asked.stream().filter(handshake -> !handshake.isAnnounced).toList();
         if (!fresh.isEmpty()) {
             fresh.forEach(handshake -> handshake.isAnnounced = true);
             renewals.announce(serverIds, fresh.stream().map(this::attachOf).toList());
@@ -157,7 +166,9 @@ final class EarlyAnswers {
     private void answer(List<Handshake> asked, Set<Attach> renewed, long sinceNanos) {
         long now = clock.exactNanos();
         for (Handshake handshake : asked) {
-            if (handshake.isDue(now) && now - sinceNanos < handshake.timeoutNanos() / 3 && renewed.contains(attachOf(handshake))) {
+            if (handshake.isDue(now)
+                    && now - sinceNanos < handshake.timeoutNanos() / 3
+                    && renewed.contains(attachOf(handshake))) {
                 reply(handshake, now);
             }
         }

@@ -96,7 +96,7 @@ final class SessionReports {
         return unapplied.isEmpty() ? 0 : nowMillis - progressMillis;
     }
 
-    /** While the log is slow, has the members confirm the live sessions directly, before their confirmations run out. */
+    /** While the log is slow, has the members confirm the live sessions directly. */
     void renewIfStuck(EnsembleView view, Collection<LocalSession> sessions, Renewals renewals) {
         long now = clock.nowMillis();
         if (stuckMillis(now) < STUCK_MILLIS || now - renewedMillis < STUCK_MILLIS) {
@@ -108,10 +108,16 @@ final class SessionReports {
                 .filter(session -> session.connection != null && (session.confirming || session.hadPingedBy(now)))
                 .filter(session -> nowNanos - session.confirmedNanos > session.thirdOfTimeoutNanos() * 3 / 4)
                 .toList();
-        Set<Integer> memberIds = view.members().stream().map(MemberId::serverId).collect(Collectors.toCollection(TreeSet::new));
+        Set<Integer> memberIds =
+                view.members().stream().map(MemberId::serverId).collect(Collectors.toCollection(TreeSet::new));
         for (List<LocalSession> part : split(due)) {
-            renewals.ask(view, memberIds, part.stream().map(SessionReports::attachOf).toList(), (renewed, askedNanos) ->
-                    part.stream().filter(session -> renewed.contains(attachOf(session))).forEach(session -> confirmed(session, askedNanos)));
+            renewals.ask(
+                    view,
+                    memberIds,
+                    part.stream().map(SessionReports::attachOf).toList(),
+                    (renewed, askedNanos) -> part.stream()
+                            .filter(session -> renewed.contains(attachOf(session)))
+                            .forEach(session -> confirmed(session, askedNanos)));
         }
     }
 
