@@ -25,6 +25,7 @@ import org.lockstep.server.config.ConfigChange;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.config.Setting;
 import org.lockstep.server.handover.HandoverSink;
 import org.lockstep.server.tls.CertificateExpiry;
 import org.lockstep.wire.door.InheritedListeners;
@@ -188,7 +189,12 @@ final class ServerHost implements Host, AutoCloseable {
     public NodeOptions options() {
         ServerConfig now = config();
         return new NodeOptions(
-                configured, now.dataDir(), now.clientPort(), now.reconfigEnabled(), now.standaloneEnabled());
+                configured,
+                now.dataDir(),
+                now.clientPort(),
+                now.reconfigEnabled(),
+                now.standaloneEnabled(),
+                now.given().contains(Setting.BOOTSTRAP_EXPECT));
     }
 
     @Override

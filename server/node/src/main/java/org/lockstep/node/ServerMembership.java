@@ -115,9 +115,9 @@ final class ServerMembership {
                 .withMinViewOfOthers(configured.isMajorityView() ? 0 : configured.minView());
     }
 
-    /** Lets a majority of empty voters form the first view, once {@code bootstrap.wait} has passed. */
+    /** Makes a majority the default of {@code bootstrap.expect}. It still waits for {@code bootstrap.wait}. */
     void foundWithMajority() {
-        foundsWithMajority = true;
+        foundsWithMajority = !config.bootstrapExpectGiven();
     }
 
     /** The ensemble as zoo.cfg lists it. */

@@ -29,6 +29,7 @@ final class SimHost implements Host {
                 Path.of("data"),
                 0,
                 simulation.config().changesMembership(),
+                false,
                 false);
         node = new Node(this);
     }

@@ -105,6 +105,23 @@ class StartedAloneTest {
     }
 
     @Test
+    void anExplicitBootstrapExpectMakesUnusedServersWaitForTheData() throws Exception {
+        ensemble.with("bootstrap.wait", "200");
+        startAlone(1, 2, 3);
+        ensemble.create(1, "/kept");
+        List.of(1, 2, 3).forEach(ensemble::stop);
+        ensemble.with("bootstrap.expect", "3");
+        list(2, 3);
+        ensemble.await(
+                "they wait or serve",
+                () -> log.has("bootstrap.expect=3") || ensemble.word(2, "srvr").contains("Mode:"));
+        assertRefusesClients(2, 3);
+        list(1);
+        ensemble.awaitView(1, 1, 2, 3);
+        assertTrue(ensemble.has(3, "/kept"));
+    }
+
+    @Test
     void dataThatComesAfterTheMajorityHasGoneAheadIsKept() throws Exception {
         ensemble.with("bootstrap.wait", "200");
         startAlone(1, 2, 3);
