@@ -178,6 +178,27 @@ class StartedAloneTest {
     }
 
     @Test
+    void aMajorityGoesAheadIfACopyStopsBeforeItHasJoined() throws Exception {
+        ensemble.with("bootstrap.wait", "200");
+        cloneStandalone(1, 2, 3);
+        ensemble.with(2, "server.1", ensemble.address(ORIGINAL)); // server 2 answers, but cannot reach server 1
+        list(2);
+        ensemble.await("server 2 has begun", () -> ensemble.word(2, "srvr").contains("a server with another id"));
+        list(1);
+        ensemble.await("they have met", () -> ensemble.word(1, "srvr").contains("the same data as server 2"));
+        ensemble.stop(2);
+        assertRefusesClients(1);
+
+        list(3);
+        ensemble.awaitView(1, 1, 3);
+        ensemble.create(1, "/together");
+        ensemble.with(2, "server.1", ensemble.address(1));
+        list(2);
+        ensemble.awaitView(1, 1, 2, 3);
+        assertTrue(ensemble.has(2, "/together"));
+    }
+
+    @Test
     void aCopyTakesItsFollowerAlong() throws Exception {
         cloneStandalone(1, 2);
         list(2, 3);

@@ -151,7 +151,7 @@ public final class GrowthGuard {
     @Nullable
     String adoptionObstacle() {
         List<Integer> foreignIds = foreignIds();
-        if (!foreignIds.isEmpty()) {
+        if (!foreignIds.isEmpty() && !isKeeperOf(foreignIds)) {
             return Obstacles.servers(foreignIds) + " answered as another ensemble";
         }
         if (mayBeCopy()
@@ -160,6 +160,11 @@ public final class GrowthGuard {
             return "this data comes from server " + formerId + ", which must first be running with this list";
         }
         return isWaiting() ? "the other listed voters have bootstrap.wait to connect first" : null;
+    }
+
+    /** Such copies serve nobody and can only join this server, so one that has stopped must not block a majority. */
+    private boolean isKeeperOf(List<Integer> foreignIds) {
+        return copies.keeperId() == configured.myId() && copies.areIdentical(foreignIds);
     }
 
     private List<Integer> foreignIds() {
