@@ -38,6 +38,11 @@ final class DiskQueue {
         slowness = ownSlowness;
     }
 
+    /** Whether it is slow enough, without any fault, for the members to notice. */
+    boolean isAlwaysSlow() {
+        return ownSlowness * flushNanos >= SLOW_FLUSH_NANOS / 2;
+    }
+
     void slowDown(int factor) {
         slowness = Math.max(factor, ownSlowness);
     }

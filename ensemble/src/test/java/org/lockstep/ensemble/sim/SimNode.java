@@ -135,12 +135,16 @@ final class SimNode {
         input(process, mine -> mine.handle(new Input.WarmingUp(active)));
     }
 
-    /** From now on its state on disk stays as it is, so it cannot reveal what a log has lost. */
     /** Why it has its role; empty while it is down. */
     String cause() {
         return core == null || !core.isRunning() ? "" : core.cause();
     }
 
+    boolean hasSlowDisk() {
+        return queue.isAlwaysSlow();
+    }
+
+    /** From now on its state on disk stays as it is, so it cannot reveal what a log has lost. */
     void skipCheckpoints() {
         skipsCheckpoints = true;
     }

@@ -150,7 +150,7 @@ final class Simulation {
         if (asksForRecovery()) {
             return result();
         }
-        if (!hasOneView()) {
+        if (!hasOneView() && !lacksOnlySlowDisks()) {
             throw new SimulationFailure("no view of all after the faults have ended\n" + states()
                     + (config.changesVoters() ? "asked for last: " + SimRoster.at(checker.order()).newest() + ", " + checker.lastDecided() : ""));
         }
@@ -175,6 +175,13 @@ final class Simulation {
     /** Whether the voters wait for an operator, because a restored state may have skipped a slot of the newest log. */
     boolean asksForRecovery() {
         return IntStream.rangeClosed(1, config.members()).anyMatch(id -> nodes[id].cause().contains("fits the newest log"));
+    }
+
+    /** A voter whose disk is always slow may hold up writes whenever it returns, and then rightly stays a standby. */
+    private boolean lacksOnlySlowDisks() {
+        return !config.changesVoters() && working().stream().allMatch(id -> nodes[id].serves() && (id > config.members()
+                || checker.lastDecided().equals(nodes[id].view())
+                || nodes[id].hasSlowDisk() && nodes[id].standbys().get(id) == StandbyReason.RELAPSED));
     }
 
     Result result() {
