@@ -38,6 +38,14 @@ final class JvmTlsPolicy {
     private static final Pattern OBEYED_IN_TLS_1_3 =
             Pattern.compile("\\w+_sha1 usage HandshakeSignature", Pattern.CASE_INSENSITIVE);
 
+    private static final String DISABLED_IN_CERTIFICATES = "jdk.certpath.disabledAlgorithms";
+
+    /** The JDK's defaults. Unlike BoringSSL, it applies the list to its own key and the key exchange too. */
+    private static final Pattern USUAL_IN_CERTIFICATES =
+            Pattern.compile("MD2|MD5|SHA1 (jdkCA|usage SignedJAR).*|[RD]SA keySize < 1024|EC keySize < 224");
+
+    private static final String LEGACY_MASTER_SECRET = "jdk.tls.allowLegacyMasterSecret";
+
     private static final List<String> RESTRICTING_PROPERTIES = List.of(
             "jdk.tls.namedGroups",
             "jdk.tls.server.SignatureSchemes",
@@ -93,6 +101,13 @@ final class JvmTlsPolicy {
     Optional<String> brokenByBoringSsl(List<String> protocols) {
         return otherProvider()
                 .or(() -> disabled(protocols.contains("TLSv1.2")))
+                .or(() -> entriesOf(DISABLED_IN_CERTIFICATES)
+                        .filter(USUAL_IN_CERTIFICATES.asMatchPredicate().negate())
+                        .findFirst()
+                        .map(entry -> "BoringSSL cannot enforce \"" + entry + "\" in " + DISABLED_IN_CERTIFICATES))
+                .or(() -> Optional.of("BoringSSL cannot enforce " + LEGACY_MASTER_SECRET + "=false for TLS 1.2")
+                        .filter(reason -> protocols.contains("TLSv1.2")
+                                && "false".equalsIgnoreCase(System.getProperty(LEGACY_MASTER_SECRET))))
                 .or(() -> RESTRICTING_PROPERTIES.stream()
                         .filter(name -> !System.getProperty(name, "").isBlank())
                         .findFirst()
@@ -112,9 +127,8 @@ final class JvmTlsPolicy {
     }
 
     private static Optional<String> disabled(boolean tls12) {
-        List<String> entries = Arrays.stream(securityProperty(DISABLED).split(","))
-                .map(entry -> entry.strip().replaceAll("\\s+", " "))
-                .filter(entry -> !entry.isEmpty() && !OBEYED.matcher(entry).matches())
+        List<String> entries = entriesOf(DISABLED)
+                .filter(entry -> !OBEYED.matcher(entry).matches())
                 .toList();
         return entries.stream()
                 .filter(OBEYED_IN_TLS_1_3.asMatchPredicate().negate())
@@ -124,6 +138,12 @@ final class JvmTlsPolicy {
                         .filter(entry -> tls12)
                         .findFirst()
                         .map(entry -> cannotEnforce(entry) + " for TLS 1.2"));
+    }
+
+    private static Stream<String> entriesOf(String property) {
+        return Arrays.stream(securityProperty(property).split(","))
+                .map(entry -> entry.strip().replaceAll("\\s+", " "))
+                .filter(entry -> !entry.isEmpty());
     }
 
     private static String cannotEnforce(String entry) {

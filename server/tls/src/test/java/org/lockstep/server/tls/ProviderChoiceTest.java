@@ -36,6 +36,7 @@ class ProviderChoiceTest {
     void restore() {
         Security.setProperty(DISABLED, disabledBefore);
         System.clearProperty("jdk.tls.namedGroups");
+        System.clearProperty("jdk.tls.allowLegacyMasterSecret");
         Security.removeProvider("Token");
     }
 
@@ -92,6 +93,25 @@ class ProviderChoiceTest {
     void aRestrictingSystemPropertyRulesOutBoringSsl() throws ConfigException {
         System.setProperty("jdk.tls.namedGroups", "secp384r1");
         assertJdk("jdk.tls.namedGroups", automatic());
+    }
+
+    @Test
+    void aFurtherConstraintOnCertificatesRulesOutBoringSsl() throws ConfigException {
+        String property = "jdk.certpath.disabledAlgorithms";
+        String before = Security.getProperty(property);
+        Security.setProperty(property, before + ", RSA keySize < 2048");
+        try {
+            assertJdk("\"RSA keySize < 2048\" in " + property, automatic());
+        } finally {
+            Security.setProperty(property, before);
+        }
+    }
+
+    @Test
+    void aBanOnTheLegacyMasterSecretMattersOnlyWithTls12() throws ConfigException {
+        System.setProperty("jdk.tls.allowLegacyMasterSecret", "false");
+        assertJdk("allowLegacyMasterSecret", automatic());
+        assertTrue(choose(TlsConfig.Provider.AUTO, List.of("TLSv1.3")).isBoringSsl());
     }
 
     @Test
