@@ -52,12 +52,12 @@ class RestoredDisksTest {
         SKIPPED_SLOT_NOT_NOTICED(
                 Script.RESTORE_OF_SKIPPED_SLOT, MIXED, edit("Lineage", "&& hasEndedEarlier", "&& false")),
         LATE_STATE_IN_DOUBT_KEPT(
-                Script.RESTORE_OF_SLOT_SKIPPED_AT_THE_END, MIXED, edit("Lineage", "return isInDoubt ||", "return")),
+                Script.RESTORE_OF_SLOT_SKIPPED_AT_THE_END, MIXED, edit("Lineage", "return isInDoubt", "return false")),
         RESTORE_IN_DOUBT_GOES_AHEAD(
                 Script.RESTORE_OF_SLOT_SKIPPED_BY_A_VOTER,
                 MIXED + "|came before the proposal",
                 edit("election/RestartChoice", "return inDoubt.isEmpty()", "return true"),
-                edit("Lineage", "return isInDoubt ||", "return")),
+                edit("Lineage", "return isInDoubt", "return false")),
         STANDBY_HIDES_ITS_LOG(
                 Script.RESTORE_BESIDE_A_STANDBYS_PROMISE,
                 "without the report",

@@ -183,7 +183,9 @@ final class DiskRepair {
 
     /** A server learns no view that drops its writes, so such a state was restored without its log. */
     private void requireSameHistory(AppliedSlots state, @Nullable ViewRecord decided) {
-        boolean isDropped = decided != null && decided.lineage().drops(state, 0, decided.viewId());
+        // Replaying a restore's own log marks the state too, so that mark is no evidence here.
+        AppliedSlots certain = state.withMayHaveSkipped(false);
+        boolean isDropped = decided != null && decided.lineage().drops(certain, 0, decided.viewId());
         if (isDropped && membership.othersHaveState() && storage.condemnState()) {
             throw new CondemnedException(
                     "the state has applied " + state + ", but the log is from a later start that lacked some of that");

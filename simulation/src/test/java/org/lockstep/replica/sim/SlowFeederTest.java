@@ -23,6 +23,10 @@ class SlowFeederTest {
     private static final Path FEEDER =
             Path.of("../ensemble/src/main/java/org/lockstep/ensemble/core/steady/Feeder.java");
 
+    /** An observer gets no commit limit from the members, so it depends on the two rules that are removed below. */
+    private static final SourceEdit WITHOUT_COMMIT_LIMIT =
+            new SourceEdit(FOLLOWER, "context.peers.commitLimitNanos() / 2", "0");
+
     @ParameterizedTest
     @EnumSource
     void theStandbyCatchesUp(Scenario scenario) {
@@ -43,13 +47,23 @@ class SlowFeederTest {
     void theSimulatorFindsAFeederThatAnswersBeforeItHasRead() throws Exception {
         SourceEdit bug = new SourceEdit(
                 FEEDER, "!follow.reading && !follow.broken && hasNewMark", "!follow.broken && hasNewMark");
-        new ScriptedFault(SlowFeeders.class, Scenario.A_HUNG_DISK, "no write completes", List.of(bug)).assertDetected();
+        new ScriptedFault(
+                        SlowFeeders.class,
+                        Scenario.A_HUNG_DISK,
+                        "no write completes",
+                        List.of(bug, WITHOUT_COMMIT_LIMIT))
+                .assertDetected();
     }
 
     @Tag("planted")
     @Test
     void theSimulatorFindsAFollowerThatNeverWaitsLonger() throws Exception {
         SourceEdit bug = new SourceEdit(FOLLOWER, "patience = patience.doubled();", "");
-        new ScriptedFault(SlowFeeders.class, Scenario.A_HUNG_DISK, "no write completes", List.of(bug)).assertDetected();
+        new ScriptedFault(
+                        SlowFeeders.class,
+                        Scenario.A_HUNG_DISK,
+                        "no write completes",
+                        List.of(bug, WITHOUT_COMMIT_LIMIT))
+                .assertDetected();
     }
 }

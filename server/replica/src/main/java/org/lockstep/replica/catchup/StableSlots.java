@@ -31,8 +31,10 @@ public final class StableSlots {
             return state;
         }
         Position end = log.copiedUpTo();
-        return state.union(
-                read(state.position(), end, after -> log.readCopy(after, end.viewId(), cutAt(end), PART_BYTES)));
+        AppliedSlots copied =
+                read(state.position(), end, after -> log.readCopy(after, end.viewId(), cutAt(end), PART_BYTES));
+        ViewRecord decided = log.recovered().decided();
+        return state.union(copied.withMayHaveSkipped(decided != null && decided.viewId() > end.viewId()));
     }
 
     /**
