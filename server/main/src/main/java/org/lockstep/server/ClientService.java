@@ -31,6 +31,8 @@ import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.handover.HandoverSink;
 import org.lockstep.server.handover.Inheritance;
+import org.lockstep.server.storage.DiskRoom;
+import org.lockstep.server.storage.LmdbStorage;
 import org.lockstep.state.tables.MigrationStatus;
 import org.lockstep.wire.door.ClientConnection;
 import org.lockstep.wire.door.DetachedListener;

@@ -24,6 +24,7 @@ import org.lockstep.server.handover.HandoverException;
 import org.lockstep.server.handover.Inheritance;
 import org.lockstep.server.handover.Message.Offer;
 import org.lockstep.server.handover.Successor;
+import org.lockstep.server.takeover.LeftoverZooKeeperFiles;
 import org.lockstep.server.tls.ClientTls;
 import org.lockstep.wire.door.FileReserve;
 import org.lockstep.zkfiles.ZooKeeperDataException;

@@ -16,6 +16,7 @@ import org.lockstep.server.handover.StatusFile;
 import org.lockstep.server.handover.Step;
 import org.lockstep.server.handover.Successor;
 import org.lockstep.server.restart.TurnCheck;
+import org.lockstep.server.warmup.WarmUp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +63,8 @@ final class KeepClientsStart {
         }
         HandoverChecks.checkOffer(config, successor.offer(), expectedPid);
         if (WarmUp.isPossible(config)) {
-            WarmUp.rehearseHandover(config.ensemble().standalone());
+            WarmUp.rehearseHandover(
+                    EmbeddedScratchServer::start, config.ensemble().standalone());
         }
         Step.CHECKED.reached();
         checkTurn(config, successor.offer().pid());

@@ -29,6 +29,7 @@ import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.admin.SessionFacts;
 import org.lockstep.server.admin.SettingsStatus;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.storage.DiskRoom;
 import org.lockstep.state.AclList;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.journal.Journal;

@@ -27,7 +27,10 @@ import org.lockstep.server.config.Setting;
 import org.lockstep.server.handover.HandoverSink;
 import org.lockstep.server.handover.Inheritance;
 import org.lockstep.server.handover.Message;
+import org.lockstep.server.process.Failures;
+import org.lockstep.server.process.JdkAccess;
 import org.lockstep.server.tls.CertificateExpiry;
+import org.lockstep.server.warmup.JoinRehearsal;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.ErrorCode;
@@ -112,7 +115,7 @@ public final class LockstepServer implements AutoCloseable {
 
     /** Starts the server of a new process, whose code is still cold. */
     static LockstepServer startCold(ServerConfig config, FatalHandler fatal) throws StartException {
-        return start(config, fatal, new InheritedListeners(), new JoinRehearsal(config));
+        return start(config, fatal, new InheritedListeners(), new JoinRehearsal(EmbeddedScratchServer::start, config));
     }
 
     private static LockstepServer start(ServerConfig config, FatalHandler fatal, InheritedListeners listeners,

@@ -19,6 +19,7 @@ import org.lockstep.node.host.PeerNetwork;
 import org.lockstep.replica.view.RoleReport;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.EnsembleServer;
+import org.lockstep.server.process.PeerPortError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

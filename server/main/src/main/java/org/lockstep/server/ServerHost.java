@@ -27,6 +27,8 @@ import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.config.Setting;
 import org.lockstep.server.handover.HandoverSink;
+import org.lockstep.server.process.Failures;
+import org.lockstep.server.storage.DataCustody;
 import org.lockstep.server.tls.CertificateExpiry;
 import org.lockstep.wire.door.InheritedListeners;
 import org.slf4j.Logger;

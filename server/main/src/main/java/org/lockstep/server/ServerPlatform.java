@@ -29,6 +29,13 @@ import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.restart.RestartService;
+import org.lockstep.server.storage.FileWatch;
+import org.lockstep.server.storage.LmdbStorage;
+import org.lockstep.server.storage.LmdbStoredState;
+import org.lockstep.server.storage.OwnerFiles;
+import org.lockstep.server.storage.ScrubbedStateFile;
+import org.lockstep.server.takeover.LeftoverZooKeeperFiles;
+import org.lockstep.server.takeover.ZooKeeperTakeover;
 
 /** One opening of a node on real threads, files and sockets. */
 @NullMarked

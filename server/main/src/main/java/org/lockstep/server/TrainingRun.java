@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.server.config.ConfigException;
+import org.lockstep.server.warmup.TrainingLoad;
+import org.lockstep.server.warmup.WarmUp;
 
 /**
  * Run by {@code zkServer.sh prepare}, which archives the classes that this process loads. It starts a standalone server
@@ -53,8 +55,8 @@ public final class TrainingRun {
                 query(adminPort, "GET " + page + " HTTP/1.0\r\n\r\n");
             }
             ManagementFactory.getPlatformMBeanServer();
-            WarmUp.rehearseHandover(false);
-            WarmUp.rehearseJoin(() -> true);
+            WarmUp.rehearseHandover(EmbeddedScratchServer::start, false);
+            WarmUp.rehearseJoin(EmbeddedScratchServer::start, () -> true);
             if (!load.isZero()) {
                 collectProfiles(directory, load);
             }
@@ -67,7 +69,7 @@ public final class TrainingRun {
     /** A stalled machine can break the load's connections. What has been recorded until then is still useful. */
     private static void collectProfiles(Path directory, Duration load) {
         try {
-            TrainingLoad.run(directory, load);
+            TrainingLoad.run(EmbeddedScratchServer::start, directory, load);
         } catch (IOException | ConfigException | StartException e) {
             System.err.println("The training load ended early: " + e);
         }

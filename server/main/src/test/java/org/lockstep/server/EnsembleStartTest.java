@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.process.PeerPortError;
 import org.lockstep.wire.door.FreePorts;
 import org.slf4j.LoggerFactory;
 

@@ -16,6 +16,7 @@ import org.lockstep.files.DiskSpace;
 import org.lockstep.files.FreeBytes;
 import org.lockstep.files.SpareSpace;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.warmup.WarmUp;
 import org.lockstep.zkfiles.io.ScratchMap;
 
 /** A reserve as large as the free space makes any disk a full one. */

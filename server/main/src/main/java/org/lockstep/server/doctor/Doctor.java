@@ -2,9 +2,9 @@ package org.lockstep.server.doctor;
 
 import java.io.PrintStream;
 import org.lockstep.rdma.verbs.RdmaDevices;
-import org.lockstep.server.DirectoryHazards;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.storage.DirectoryHazards;
 
 /** What {@code zkServer.sh doctor} runs, with the JVM flags of the server. Changes nothing; the server may run meanwhile. */
 public final class Doctor {

@@ -4,7 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import org.lockstep.server.ResourceLimits;
+import org.lockstep.server.process.ResourceLimits;
 import org.lockstep.wire.door.FileReserve;
 
 /** Memory, open files and the clock. The limits of a container count as the machine's. */

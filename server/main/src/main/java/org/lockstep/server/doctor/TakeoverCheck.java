@@ -3,8 +3,8 @@ package org.lockstep.server.doctor;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.directory.DataDirectory;
-import org.lockstep.server.LeftoverZooKeeperFiles;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.takeover.LeftoverZooKeeperFiles;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 

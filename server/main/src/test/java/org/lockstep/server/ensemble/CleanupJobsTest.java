@@ -13,10 +13,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.lockstep.server.ServerRecovery;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.serving.TestClient;
+import org.lockstep.server.storage.ServerRecovery;
 import org.lockstep.zkfiles.recovery.Findings;
 import org.lockstep.zkfiles.recovery.Recovery;
 

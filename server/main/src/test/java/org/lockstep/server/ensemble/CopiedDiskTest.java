@@ -19,9 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.server.ExitCode;
-import org.lockstep.server.ServerRecovery;
 import org.lockstep.server.StartException;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.storage.ServerRecovery;
 import org.lockstep.zkfiles.recovery.Recovery;
 
 /** A data directory runs only as the server that it belongs to. */

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.ExitCode;
-import org.lockstep.server.ServerRecovery;
 import org.lockstep.server.StartException;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.serving.TestClient;
+import org.lockstep.server.storage.ServerRecovery;
 import org.lockstep.zkfiles.recovery.Recovery;
 
 /** Servers that start without one or both of their volumes, and each way out that their messages name. */

@@ -66,7 +66,7 @@ public final class LmdbState implements Store {
     private final CheckpointWriter writer;
     private volatile long usedBytes;
     private volatile long freeBytes;
-    private final FreeSpace freeSpace;
+    private final ReusableSpace freeSpace;
     private volatile DiskSpace diskSpace = DiskSpace.UNLIMITED;
     private volatile long deltaCount;
     private volatile long mergeBacklog;
@@ -100,7 +100,7 @@ public final class LmdbState implements Store {
         this.writer = new CheckpointWriter(env, nodes, tables, deltas, largeValues);
         this.usedBytes = env.usedBytes();
         this.freeBytes = countFreeBytes();
-        this.freeSpace = new FreeSpace(usedBytes, freeBytes);
+        this.freeSpace = new ReusableSpace(usedBytes, freeBytes);
         this.freeList = new FreePages.Reader(env.file(), env.pageBytes());
     }
 

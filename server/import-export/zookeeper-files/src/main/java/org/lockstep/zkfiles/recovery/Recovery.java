@@ -130,8 +130,8 @@ public final class Recovery implements AutoCloseable {
 
     private Path begin() throws IOException {
         Path scratch = replacement.begin();
-        FreeSpace.require(directory.dataDir(), 0);
-        FreeSpace.require(directory.dataLogDir(), 0);
+        SpaceCheck.require(directory.dataDir(), 0);
+        SpaceCheck.require(directory.dataLogDir(), 0);
         return scratch;
     }
 

@@ -153,7 +153,7 @@ public final class Survivor implements AutoCloseable {
 
     private static Survivor open(StoppedDirectory source, Path scratch, Settings settings) throws IOException {
         Files.createDirectories(scratch);
-        FreeSpace.require(scratch, source.sizeBytes());
+        SpaceCheck.require(scratch, source.sizeBytes());
         DataDirectory work = DataDirectory.open(scratch.resolve("state"), StorageOptions.DEFAULT);
         Survivor survivor = null;
         try {

@@ -1,0 +1,125 @@
+package org.lockstep.server.storage;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.directory.ServerDirectories;
+import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.DataDirectoryException.Kind;
+import org.lockstep.server.ExitCode;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.process.Failures;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the {@link ServerDirectories} across a node's reopenings, and waits for other programs that work in them. */
+@NullMarked
+public final class DataCustody implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DataCustody.class);
+    private static final long RETRY_MILLIS = 1000;
+
+    /** A copy counts as complete once nothing has changed for this long. */
+    private static final long QUIET_MILLIS = 5000;
+
+    private final CountDownLatch stopping = new CountDownLatch(1);
+    private volatile @Nullable ServerDirectories directories;
+
+    /** Locks the directories at the first call. */
+    ServerDirectories take(ServerConfig config) {
+        ServerDirectories taken = directories;
+        if (taken == null) {
+            taken = new ServerDirectories(config.dataDir(), config.dataLogDir());
+            directories = taken;
+        }
+        return taken;
+    }
+
+    private ServerDirectories taken() {
+        return Objects.requireNonNull(directories);
+    }
+
+    public void beginReopening() {
+        taken().beginReopening();
+    }
+
+    /** Only after a failed opening. */
+    public boolean hasFilesToRestore() {
+        return directories != null && taken().lacksFiles() && taken().canBeRestored() && pause(RETRY_MILLIS);
+    }
+
+    /** Returns once all deleted files are back. Until then, only this process has their content. */
+    public void restoreFiles() {
+        if (directories == null) {
+            return;
+        }
+        taken().restore();
+        for (int attempts = 1; taken().lacksFiles(); attempts++) {
+            if (attempts == 1) {
+                LOG.warn("This server cannot reopen its data until it has restored its deleted files. It retries every"
+                        + " second. Do not stop it (docs/troubleshooting.md#files-were-deleted)");
+            }
+            if (!pause(RETRY_MILLIS)) {
+                throw new DataDirectoryException(
+                        Kind.UNUSABLE,
+                        "this server was stopped before it had restored its deleted files"
+                                + " (docs/troubleshooting.md#files-were-deleted)");
+            }
+            taken().restore();
+        }
+    }
+
+    /**
+     * Whether other data has taken the place of the server's. It reads the directories only if {@code failure} is
+     * damage, which such data can cause. After any other failure, the disk may hang.
+     */
+    public boolean isReplaced(Throwable failure) {
+        ServerDirectories taken = directories;
+        if (taken == null) {
+            return false;
+        }
+        return (Failures.exitCodeOf(failure) == ExitCode.DATA_DAMAGED ? taken.check() : taken.replacement()) != null;
+    }
+
+    /** Only if {@link #isReplaced}. */
+    public DataDirectoryException replacement() {
+        return new DataDirectoryException(Kind.UNUSABLE, Objects.requireNonNull(taken().replacement()));
+    }
+
+    public void markLeftovers() {
+        taken().markLeftovers();
+    }
+
+    /** An exit would end a copy that runs in the same container, and a restart would find only a part of it. */
+    public void awaitEndOfCopy() {
+        LOG.info("This server has stopped serving, and exits once its directories have not changed for 5 s");
+        List<String> before;
+        do {
+            before = taken().listing();
+        } while (pause(QUIET_MILLIS) && !before.equals(taken().listing()));
+    }
+
+    /** Returns false if the server is to stop. */
+    private boolean pause(long millis) {
+        try {
+            return !stopping.await(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** Ends all waits. Any thread. */
+    public void stopWaiting() {
+        stopping.countDown();
+    }
+
+    @Override
+    public void close() {
+        if (directories != null) {
+            taken().close();
+        }
+    }
+}
