@@ -100,6 +100,18 @@ public final class Headroom implements CatchUpSpace {
         return space.isOneDisk() ? logBytes + stateGrowth.getAsLong() : Math.max(0, logBytes - space.logOnlyBytes());
     }
 
+    Missed missed() {
+        Missed.Refusal refusal = refusedInViewId == decidedViewId()
+                ? new Missed.Refusal(refusedBytes, wasBaseRefused, wasRefusedAsLastResort)
+                : Missed.Refusal.NONE;
+        return new Missed(stateGrowth.getAsLong(), leastBacklog.getAsLong(), refusal);
+    }
+
+    Allowance allowance() {
+        return new Allowance(
+                usesLastQuarter ? Allowance.Floor.VOTE : Allowance.Floor.QUARTER_OF_RESERVE, isLastResort, growthBytes);
+    }
+
     boolean fits(long bytes) {
         return bytes <= availableBytes();
     }

@@ -57,7 +57,7 @@ public final class LowDiskPolicy {
     private final ReplicaSettings settings;
     private final IntPredicate reportsStall;
     private final Consumer<Runnable> submitMarker;
-    private final LongSupplier nanoTime;
+    private long tickNanos;
     private final Headroom headroom;
     private final StateSizes sizes;
     private final SmallerStateCopy smallerState;
@@ -86,6 +86,12 @@ public final class LowDiskPolicy {
 
     private long restartSince;
 
+    /** How often each combination of states has been compared. Only with assertions enabled. */
+    public static final java.util.Map<String, Long> COMPARED = new java.util.concurrent.ConcurrentSkipListMap<>();
+
+    private final DiskFactsReader reader;
+    private DiskPlan plan = DiskPlan.INITIAL;
+
     /**
      * @param reportsStall whether a member says that no write can commit
      * @param submitMarker runs its argument once this server's earlier requests are applied
@@ -103,9 +109,9 @@ public final class LowDiskPolicy {
         this.settings = settings;
         this.reportsStall = reportsStall;
         this.submitMarker = submitMarker;
-        this.nanoTime = nanoTime;
         this.headroom = headroom;
         this.sizes = sizes;
+        this.reader = new DiskFactsReader(current, settings, reportsStall, nanoTime, headroom);
         this.smallerState = new SmallerStateCopy(sizes, transfers);
         headroom.setStateGrowth(() ->
                 sizes.growthBytes(status().countedVoterIds(), headroom.space().livesOffReserve())
@@ -137,6 +143,7 @@ public final class LowDiskPolicy {
             return measured;
         }
         boolean limitsAll = wasLow ? imposed.isLow() : !mayStepOut(); // the measurement may be newer than the last tick
+        assert wasLow || limitsAll == decide().limit().limitsAll() : "the rules disagree on the level";
         return limitsAll ? measured : DiskLevel.NORMAL;
     }
 
@@ -159,6 +166,7 @@ public final class LowDiskPolicy {
             return;
         }
         FreeSpace space = headroom.space();
+        plan = decide();
         announce(space);
         boolean stepsOut = space.isLow() && mayStepOut();
         // A member that was needed keeps its limit until it has left, because its successor may fail to join.
@@ -173,6 +181,49 @@ public final class LowDiskPolicy {
         } else {
             smallerState.cancel();
         }
+        assert agrees();
+    }
+
+    private DiskPlan decide() {
+        DiskFacts facts = reader.read(headroom.space(), othersRefuseGrowth.getAsBoolean(), isLiftingLimit);
+        tickNanos = facts.nowNanos();
+        return LowDiskRules.decide(plan, facts);
+    }
+
+    private boolean agrees() {
+        DiskPlan.Recovery recovery = plan.recovery();
+        boolean isOutside = !status().role().isInView();
+        List<Object> old = List.of(
+                announced,
+                wasLow,
+                imposed.isLow(),
+                instruction,
+                isLeaving ? leavingSince : DiskPlan.NEVER,
+                isRestarting ? restartSince : DiskPlan.NEVER,
+                isRecovering,
+                blockedWrites,
+                instruction.stopsFollowing() && !isNeeded(),
+                reserveFileUse,
+                headroom.allowance(),
+                isOutside ? headroom.neededBytes() - headroom.availableBytes() : 0);
+        List<Object> next = List.of(
+                plan.announcement().text,
+                plan.limit() != DiskPlan.Limit.NOT_LOW,
+                plan.limit().limitsAll(),
+                new Input.LowDisk(plan.limit().avoidsView(), recovery.isStopped()),
+                plan.leavingSinceNanos(),
+                plan.noViewSinceNanos(),
+                recovery != DiskPlan.Recovery.NONE,
+                recovery == DiskPlan.Recovery.BLOCKS_WRITES,
+                recovery == DiskPlan.Recovery.STOPPED,
+                plan.reserveFile(),
+                plan.allowance(),
+                isOutside ? plan.shortfallBytes() : 0);
+        if (!old.equals(next)) {
+            throw new AssertionError("the rules disagree:\n" + old + "\n" + next);
+        }
+        COMPARED.merge(plan.limit() + " " + recovery + " " + plan.reserveFile(), 1L, Long::sum);
+        return true;
     }
 
     private void announce(FreeSpace space) {
@@ -201,7 +252,7 @@ public final class LowDiskPolicy {
         isRecovering = instruction.stopsFollowing() || isRecovering && (space.isLow() || !status().serves());
         boolean wasRestarting = isRestarting;
         isRestarting = isRecovering && hearsMajority() && reachableMembers().isEmpty();
-        restartSince = isRestarting && !wasRestarting ? nanoTime.getAsLong() : restartSince;
+        restartSince = isRestarting && !wasRestarting ? tickNanos : restartSince;
         boolean writesWait = isRecovering && isCertainlyNeeded();
         long neededBeyondFileBytes = headroom.neededBytes() - space.releasableBytes();
         boolean fileSuffices = headroom.fits(neededBeyondFileBytes);
@@ -226,7 +277,7 @@ public final class LowDiskPolicy {
     }
 
     private boolean hasFailedToLeave(boolean stepsOut) {
-        long now = nanoTime.getAsLong();
+        long now = tickNanos;
         if (!isLeaving) {
             leavingSince = now;
         }
@@ -360,7 +411,7 @@ public final class LowDiskPolicy {
     /** Unlike {@link #isNeeded}, this is false if only this server's links are broken. */
     private boolean isCertainlyNeeded() {
         return hearsMajority()
-                && (isRestarting && nanoTime.getAsLong() - restartSince > RESTART_NANOS
+                && (isRestarting && tickNanos - restartSince > RESTART_NANOS
                         || reachableMembers().stream().anyMatch(reportsStall::test));
     }
 
