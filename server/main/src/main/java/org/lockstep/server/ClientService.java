@@ -21,6 +21,7 @@ import org.lockstep.frontend.handover.KeptConnection;
 import org.lockstep.frontend.session.KeptSession;
 import org.lockstep.node.host.Backend;
 import org.lockstep.node.host.Closer;
+import org.lockstep.node.host.LowDiskWiring;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.view.EnsembleView;
 import org.lockstep.replica.view.ViewListener;
@@ -89,14 +90,9 @@ final class ClientService {
                 host.metrics(), config.ensemble().standalone(), System::nanoTime, replica.status()::role);
         main.spinWhile(() -> frontend.hasSoleClient() || replica.status().hasLoneRequests());
         frontend.setSendQueue(SendQueue::bytes);
-        replica.lowDisk().connect(room::freeSpace, frontend::isOtherDiskLow, frontend::diskLevelChanged);
-        replica.lowDisk().setReserveFileListener(room::setReserveFileUse);
-        frontend.setDiskLevel(replica.lowDisk()::level);
-        room.setLevelListener(this::diskLevelChanged);
+        LowDiskWiring.connect(room, replica, frontend, main.loop());
         frontend.setDeliveryListener(room::noteWrite);
         frontend.setAdminWords(word -> FourLetterWords.answer(facts, word));
-        replica.setRoomIsScarce(room::isScarce);
-        replica.setAnyDiskIsLow(frontend::isDiskLow);
         if (!backend.observer()) {
             replica.setJoinRehearsal(host.joinRehearsal());
         }
@@ -109,14 +105,6 @@ final class ClientService {
                         config.containerMaxPerMinute(),
                         config.containerMaxNeverUsedIntervalMillis())
                 .start();
-    }
-
-    private void diskLevelChanged() {
-        try {
-            main.loop().execute(replica.lowDisk()::spaceChanged);
-        } catch (RejectedExecutionException e) {
-            // The server has stopped.
-        }
     }
 
     private static ServerConfig published(ServerConfig config, Backend backend) {

@@ -47,7 +47,6 @@ final class CatchUp implements SmallerStateCopy.Transfers {
     private final CatchUpPacing pacing;
     private final Notes notes;
     private final ReplicaMetrics metrics;
-    private final FailStop fatal;
     private final CatchUpReports reports;
     private final Headroom headroom;
     private @Nullable StateTransfers states;
@@ -62,9 +61,9 @@ final class CatchUp implements SmallerStateCopy.Transfers {
             Checkpoints checkpoints,
             LeftOutRequests held,
             CatchUpPacing pacing,
+            Headroom headroom,
             Notes notes,
-            ReplicaMetrics metrics,
-            FailStop fatal) {
+            ReplicaMetrics metrics) {
         this.loop = loop;
         this.current = current;
         this.resources = resources;
@@ -74,16 +73,11 @@ final class CatchUp implements SmallerStateCopy.Transfers {
         this.checkpoints = checkpoints;
         this.held = held;
         this.pacing = pacing;
+        this.headroom = headroom;
         this.notes = notes;
         this.metrics = metrics;
-        this.fatal = fatal;
         reports = new CatchUpReports(notes, loop::nanoTime);
-        headroom = new Headroom(current);
         notes.setCatchUpListener(pacing::onReport);
-    }
-
-    Headroom headroom() {
-        return headroom;
     }
 
     /** A new incarnation begins with the state at {@code applied}. Returns where it stores what it follows. */
@@ -102,7 +96,8 @@ final class CatchUp implements SmallerStateCopy.Transfers {
             Incarnation incarnation,
             LostWrites lostWrites,
             BiConsumer<Position, LostWrites> taken,
-            StateTransfers.OwnState own) {
+            StateTransfers.OwnState own,
+            FailStop fatal) {
         EnsembleMember core = incarnation.core();
         states = new StateTransfers(
                 loop, resources, newHolds.apply(core), reports::tookIn, lostWrites, taken, own, stream -> {

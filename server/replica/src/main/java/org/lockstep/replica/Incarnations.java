@@ -99,7 +99,7 @@ final class Incarnations {
     private void begin(Incarnation created, @Nullable Transport connections) {
         created.start(
                 connections,
-                catchUp.newTransfers(created, applier.lostWrites(), this::stateReceived, this::discardStateFor));
+                catchUp.newTransfers(created, applier.lostWrites(), this::stateReceived, this::discardStateFor, fatal));
     }
 
     /** Passes a change of membership on to the core. To be called after requests were applied. */

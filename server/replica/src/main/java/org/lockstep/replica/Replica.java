@@ -37,6 +37,7 @@ import org.lockstep.replica.replay.HeldRequest;
 import org.lockstep.replica.replay.Replay;
 import org.lockstep.replica.settings.ReplicaOptions;
 import org.lockstep.replica.settings.ReplicaSettings;
+import org.lockstep.replica.space.Headroom;
 import org.lockstep.replica.space.LowDiskPolicy;
 import org.lockstep.replica.space.StateSizes;
 import org.lockstep.replica.stats.ReplicaMetrics;
@@ -137,7 +138,9 @@ public final class Replica {
         replay = new Replay(loop, log, state, applier, checkpoints, held, slotReaders, requests, this::startOver, metrics.stats, fatal);
         Function<EnsembleMember, TransferHolds> newHolds = core ->
                 new TransferHolds(loop, core, trimmer::hold, pacing::appliedBytes, options.logKeptBytes(), store::extraLogBytesMax);
-        catchUp = new CatchUp(loop, current, resources, options, log, newHolds, checkpoints, held, pacing, notes, metrics, fatal);
+        StateSizes sizes = new StateSizes(state, applier::applied, settings);
+        Headroom headroom = new Headroom(current, sizes);
+        catchUp = new CatchUp(loop, current, resources, options, log, newHolds, checkpoints, held, pacing, headroom, notes, metrics);
 
         // The core's driver, and the executors of its effects
         SlotArrivals arrivals = new SlotArrivals(loop, view, own, freshReads, barriers, clock, metrics.stats);
@@ -146,8 +149,7 @@ public final class Replica {
         log.connect(logEffects, () -> backlog.isBehind() || replay.isUnderWay() || current.get().isBehind());
         Departure departure = new Departure(loop, () -> !current.get().isOver() && current.core().status().isChangingView());
         WriteStall stall = new WriteStall(current, view, settings, loop::nanoTime, log::blockedAt);
-        lowDisk = new LowDiskPolicy(current, settings, stall::isReportedBy, this::submitMarker, loop::nanoTime,
-                catchUp.headroom(), new StateSizes(state, applier::applied, settings), catchUp);
+        lowDisk = new LowDiskPolicy(current, settings, stall::isReportedBy, this::submitMarker, loop::nanoTime, headroom, sizes, catchUp);
         warmUp = new JoinWarmUp(current, loop::nanoTime);
         SkewLog skewLog = new SkewLog();
         Incarnations.Factory factory = (owner, core, followed) -> {

@@ -18,21 +18,23 @@ import org.lockstep.replica.sim.LowDisks.SecondFault;
 @Tag("slow")
 class SickServerSimulationTest {
     private static final long SEEDS = Long.getLong("sim.sickSeeds", 2);
-    private static final String POLICY = "replica/space/LowDiskPolicy";
+    private static final String RULES = "replica/space/LowDiskRules";
 
     enum Fault {
         DELAYS_ARE_NOT_ADDED_UP(Kind.PACKET_LOSS, "slows the others' writes", PlantedBug.DELAYS_NOT_ADDED_UP.edits()),
         A_CRASH_CLEARS_THE_RECORD(Kind.RESTART_LOOP, "too many view changes", PlantedBug.CRASH_CLEARS_RECORD.edits()),
         ONE_LOW_DISK_BINDS_ALL(
-                Kind.LOW_DISK, "a bystander's write fails", edit(POLICY, "&& othersHaveSpace()", "&& false")),
+                Kind.LOW_DISK, "a bystander's write fails", edit(RULES, "return isReplaceable ||", "return")),
         A_LOW_SERVER_IS_NEVER_NEEDED(
-                SecondFault.HUNG_DISK, "no write completes", edit(POLICY, "return !viewWorks", "return false")),
+                SecondFault.HUNG_DISK, "no write completes", edit(RULES, "!= View.WORKS", "== null")),
         THE_LIMIT_IS_NOT_LIFTED(
                 SecondFault.CRASH,
                 "growth stays refused",
                 edit("frontend/admission/FullDisks", "heardMillis.remove(id) != null", "false")),
         THE_OTHERS_ALWAYS_HAVE_SPACE(
-                SecondFault.ALL_DISKS_FILL, "growth fills a member's disk", edit(POLICY, "&& othersHaveSpace()", ""));
+                SecondFault.ALL_DISKS_FILL,
+                "growth fills a member's disk",
+                edit(RULES, "return isReplaceable", "return true"));
 
         private final ScriptedFault planted;
 

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.lockstep.frontend.Frontend;
 import org.lockstep.frontend.SimFrontends;
 import org.lockstep.node.host.Backend;
+import org.lockstep.node.host.LowDiskWiring;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.intake.RequestOrder;
@@ -50,10 +51,9 @@ final class SimFrontend {
                 simulation.config().seed() % TIGHT_SEEDS == 0, machine.overrides.budgets);
         frontend.setOutages(backend.replica().status().outages());
         if (simulation.network().knowsLowDiskPolicy(machine.serverId())) {
-            backend.replica().lowDisk().connect(machine.volume()::freeSpace, frontend::isOtherDiskLow, frontend::diskLevelChanged);
-            backend.replica().lowDisk().setReserveFileListener(machine.volume()::setReserveFileUse);
-            frontend.setDiskLevel(backend.replica().lowDisk()::level);
+            LowDiskWiring.connect(machine.volume(), backend.replica(), frontend, process::execute);
         } else {
+            backend.replica().setRoomIsScarce(machine.volume()::isScarce);
             frontend.setDiskLevel(() -> machine.volume().freeSpace().level());
         }
         this.door = new SimDoor(loop, Proxies.of(Reception.class, this::receive));

@@ -24,9 +24,6 @@ import org.lockstep.server.config.EnsembleServer;
 /** One opening of a node in a simulated process. */
 @NullMarked
 final class SimPlatform implements Platform, PeerNetwork {
-    /** In one of so many runs, no log is kept for servers that are away. */
-    private static final int SCARCE_ROOM_SEEDS = 10;
-
     private final Simulation simulation;
     private final SimConfig config;
     private final Machine machine;
@@ -103,8 +100,6 @@ final class SimPlatform implements Platform, PeerNetwork {
         SimStateFile.start(process, replica, machine.stored());
         SimFrontend frontend = new SimFrontend(simulation, machine, process, backend);
         machine.attached(backend, frontend);
-        replica.setRoomIsScarce(() -> config.seed() % SCARCE_ROOM_SEEDS == 0
-                || machine.volume().diskSpace().isExhausted());
         simulation.settings().configure(machine.serverId(), replica);
         return frontend.viewListener();
     }

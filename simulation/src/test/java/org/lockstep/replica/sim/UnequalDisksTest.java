@@ -18,44 +18,45 @@ class UnequalDisksTest {
     private static final long SEEDS = Long.getLong("sim.diskSeeds", 2);
     private static final int RANDOM_RUNS_PER_SEED = 4;
     private static final String POLICY = "replica/space/LowDiskPolicy";
+    private static final String RULES = "replica/space/LowDiskRules";
     private static final String HEADROOM = "replica/space/Headroom";
     private static final String BEGINS = "begins to store what cannot fit";
     private static final String EXITS = "fills its disk";
     private static final String DELETES = "has deleted its state for a copy that does not fit";
 
     enum Fault {
-        SIZES_ARE_IGNORED(Scenario.OWN_RESTART, BEGINS, edit(POLICY, "Growth(asksSizes)", "Growth(false)")),
+        SIZES_ARE_IGNORED(Scenario.OWN_RESTART, BEGINS, edit(RULES, "checksGrowth ?", "false ?")),
         A_START_FORGETS_THE_RESERVE_FILE(
                 Scenario.OWN_RESTART, BEGINS, edit("replica/space/FreeSpace", " - releasedBytes <", " <")),
         EVERY_RESTART_IS_JOINED(
                 Scenario.MEMBERS_RESTART,
                 BEGINS,
                 Stream.of(
-                                edit(HEADROOM, "neededBytes() == 0", "true"),
+                                edit(RULES, "neededBytes == 0", "true"),
                                 edit(HEADROOM, "admits = bytes == 0", "admits = true"))
                         .flatMap(List::stream)
                         .toList()),
         THE_RESERVE_FILE_IS_ALWAYS_RELEASED(
                 Scenario.MEMBERS_RESTART,
                 "releases its reserve file for data that cannot fit",
-                edit(POLICY, "writesWait && fileSuffices", "writesWait")),
+                edit(RULES, "writesWait && fileSuffices", "writesWait")),
         THE_RESERVE_FILE_IS_NEVER_RELEASED(
-                Scenario.NEEDED_AND_ABLE, "no write completes", edit(POLICY, " - space.releasableBytes()", "")),
+                Scenario.NEEDED_AND_ABLE, "no write completes", edit(RULES, "<= space.releasableBytes()", "<= 0")),
         A_NEW_PROCESS_IS_NOT_TOLD(Scenario.RESTART_BESIDE_A_LOW_MEMBER, EXITS, edit(POLICY, "|| hearsNewProcess", "")),
         ANY_BASE_IS_STORED(
                 Scenario.NEEDED_FOR_A_RESTART, EXITS, edit(HEADROOM, "admits = bytes == 0", "admits = true")),
         A_BASE_MUST_ALWAYS_FIT_TWICE(
                 Scenario.NEEDED_AFTER_OVERWRITES,
                 "no write completes",
-                edit(HEADROOM, "isLastResort ? growthBesideLog() : bytes", "bytes")),
+                edit(HEADROOM, "allowance.isLastResort() ? growthBesideLog() : bytes", "bytes")),
         A_SECOND_ATTEMPT_REUSES_NOTHING(
                 Scenario.NEEDED_AFTER_MANY_OVERWRITES_AND_A_RESTART,
                 "no write completes",
                 edit(HEADROOM, "bytes - storedBytes - logReusableBytes", "bytes - logGrowthBytes")),
         NEW_ZNODES_NEED_NO_SPACE_IN_THE_LOG(
-                Scenario.NEEDED_AFTER_A_LEAK, "in vain", edit(HEADROOM, "leastBacklog.getAsLong()", "0")),
+                Scenario.NEEDED_AFTER_A_LEAK, "in vain", edit(HEADROOM, "sizes.leastLogBytes(voterIds)", "0")),
         TWO_DISKS_COUNT_AS_ONE(
-                Scenario.NEEDED_WITH_TWO_SMALL_DISKS, "stays out", edit(HEADROOM, "space.isOneDisk()", "true")),
+                Scenario.NEEDED_WITH_TWO_SMALL_DISKS, "stays out", edit(RULES, "space.isOneDisk()", "true")),
         THE_LOG_COUNTS_AGAINST_THE_STATES_DISK(
                 Scenario.NEEDED_WITH_A_SMALL_STATE_DISK,
                 "refuses a base that fits",
@@ -66,13 +67,15 @@ class UnequalDisksTest {
                 Scenario.NEEDED_AFTER_A_LEAK,
                 EXITS,
                 Stream.of(
-                                edit(HEADROOM, "max(stateGrowth.getAsLong(),", "min(0,"),
-                                edit(HEADROOM, " + stateGrowth.getAsLong()", ""))
+                                edit(HEADROOM, "max(missed.growthBytes(),", "min(0,"),
+                                edit(RULES, " + missed.growthBytes()", ""))
                         .flatMap(List::stream)
                         .toList()),
         ANY_FEED_IS_STORED(Scenario.NEEDED_FOR_THE_VIEW, EXITS, edit(HEADROOM, "if (bytes == 0)", "if (true)")),
         THE_RESERVE_FILE_TAKES_THE_COPYS_SPACE(
-                Scenario.LEAK_IS_DELETED_AFTER_A_RESTART, DELETES, edit(POLICY, "mayGrow ? Reserve", "true ? Reserve")),
+                Scenario.LEAK_IS_DELETED_AFTER_A_RESTART,
+                DELETES,
+                edit(RULES, "facts.service() == Service.SERVING", "true")),
         THE_COPY_CANNOT_GROW(
                 Scenario.LEAK_IS_DELETED,
                 DELETES,

@@ -7,6 +7,7 @@ import org.lockstep.files.DiskSpace;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.replica.space.FreeSpace;
 import org.lockstep.replica.space.ReserveFileUse;
+import org.lockstep.replica.space.WatchedDisk;
 import org.lockstep.state.StateDoesNotFitException;
 import org.lockstep.state.sessions.DiskLevel;
 
@@ -22,12 +23,15 @@ import org.lockstep.state.sessions.DiskLevel;
  *   <li>deletes its state for a copy that then does not fit.
  * </ul>
  */
-final class Volume {
+final class Volume implements WatchedDisk {
     private static final long UNLIMITED = Long.MAX_VALUE;
     private static final long MEASUREMENT_NANOS = 50 * World.MILLI;
     private static final long VOTE_BYTES = 64 << 10;
     /** Servers estimate each other's states, and learn of changes a moment late. */
     private static final long TOLERANCE_BYTES = 1 << 20;
+
+    /** In one of so many runs, no log is kept for servers that are away. */
+    private static final int SCARCE_SEEDS = 10;
 
     private static final long NEVER = Long.MIN_VALUE / 2;
 
@@ -54,6 +58,7 @@ final class Volume {
     private long measuredAt = NEVER;
     private DiskSpace space = DiskSpace.UNLIMITED;
     private FreeSpace measurement = FreeSpace.UNLIMITED;
+    private Runnable levelListener = () -> {};
 
     Volume(Simulation simulation, Machine machine) {
         this.simulation = simulation;
@@ -123,9 +128,20 @@ final class Volume {
 
     // ---- what the server sees
 
-    FreeSpace freeSpace() {
+    @Override
+    public FreeSpace freeSpace() {
         measureIfDue();
         return measurement;
+    }
+
+    @Override
+    public boolean isScarce() {
+        return simulation.config().seed() % SCARCE_SEEDS == 0 || diskSpace().isExhausted();
+    }
+
+    @Override
+    public void setLevelListener(Runnable listener) {
+        levelListener = listener;
     }
 
     DiskSpace diskSpace() {
@@ -134,6 +150,7 @@ final class Volume {
     }
 
     private void measureIfDue() {
+        DiskLevel before = measurement.level();
         if (!isLimited()) {
             space = DiskSpace.UNLIMITED;
             measurement = FreeSpace.UNLIMITED;
@@ -154,6 +171,9 @@ final class Volume {
                     releasableBytes(),
                     fullReserveFileBytes - reserveFileBytes);
         }
+        if (measurement.level() != before) {
+            levelListener.run();
+        }
     }
 
     // ---- the reserve file
@@ -169,6 +189,7 @@ final class Volume {
 
     /** The server opens its data directory. */
     void open(boolean hasWholeImport) {
+        levelListener = () -> {};
         reserveFileUse = ReserveFileUse.KEEP;
         importBytes = hasWholeImport ? importBytes : 0;
         caughtUpAt = NEVER;
@@ -178,7 +199,8 @@ final class Volume {
         }
     }
 
-    void setReserveFileUse(ReserveFileUse use) {
+    @Override
+    public void setReserveFileUse(ReserveFileUse use) {
         reserveFileUse = use;
         if (use == ReserveFileUse.RELEASE) {
             hasReleasedReserveFile = true;

@@ -19,6 +19,7 @@ import org.lockstep.files.VolumeSizes;
 import org.lockstep.replica.disk.FlushWatch;
 import org.lockstep.replica.space.FreeSpace;
 import org.lockstep.replica.space.ReserveFileUse;
+import org.lockstep.replica.space.WatchedDisk;
 import org.lockstep.server.admin.QuarantinedData;
 import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.store.StateStore;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * is room still for deletes, sessions and the log of both. It counts the directories too, so that nobody who asks for their
  * sizes waits for the disk, and looks for flushes that hang.
  */
-public final class DiskRoom implements AutoCloseable {
+public final class DiskRoom implements WatchedDisk, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskRoom.class);
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** While writers could fill the disk within a pause. Also on an idle server, whose first burst is admitted by the last figure. */
@@ -102,11 +103,12 @@ public final class DiskRoom implements AutoCloseable {
         flushes = watch;
     }
 
-    /** @param listener runs on the watcher's thread when {@link #level} has changed */
+    @Override
     public void setLevelListener(Runnable listener) {
         levelListener = listener;
     }
 
+    @Override
     public void setReserveFileUse(ReserveFileUse use) {
         reserveKeeper.setUse(use);
     }
@@ -119,11 +121,12 @@ public final class DiskRoom implements AutoCloseable {
         return freeSpace.level();
     }
 
+    @Override
     public FreeSpace freeSpace() {
         return freeSpace;
     }
 
-    /** Whether so little is left that nothing should be kept which can be done without. */
+    @Override
     public boolean isScarce() {
         return space.isExhausted();
     }

@@ -70,7 +70,9 @@ final class DiskFactsReader {
         if (role.isInView()) {
             return Place.MEMBER;
         }
-        return role instanceof Role.CatchingUp catchingUp && catchingUp.copiesState() ? Place.COPYING_STATE : Place.OUTSIDE;
+        return role instanceof Role.CatchingUp catchingUp && catchingUp.copiesState()
+                ? Place.COPYING_STATE
+                : Place.OUTSIDE;
     }
 
     private Service service() {
@@ -85,7 +87,8 @@ final class DiskFactsReader {
         if (!voters.contains(selfId())) {
             return Vote.NONE;
         }
-        long heard = standing.contacts().heard().stream().filter(voters::contains).count();
+        long heard =
+                standing.contacts().heard().stream().filter(voters::contains).count();
         return heard > voters.size() / 2 ? Vote.HEARS_MAJORITY : Vote.CUT_OFF;
     }
 
@@ -128,7 +131,8 @@ final class DiskFactsReader {
                 relapsed += standby.getValue() == StandbyReason.RELAPSED ? 1 : 0;
             }
         }
-        int wanted = Math.max(status().countedVoterIds().size() / 2 + 1, current.core().minView());
+        int wanted = Math.max(
+                status().countedVoterIds().size() / 2 + 1, current.core().minView());
         if (ample < wanted) {
             return Replacement.NONE;
         }

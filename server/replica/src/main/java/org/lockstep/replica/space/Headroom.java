@@ -1,12 +1,13 @@
 package org.lockstep.replica.space;
 
+import java.util.Collection;
 import java.util.List;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.catchup.CatchUpSpace;
+import org.lockstep.replica.space.Missed.Refusal;
 import org.lockstep.replica.view.RunningCore;
 
 /**
@@ -22,16 +23,11 @@ public final class Headroom implements CatchUpSpace {
     private static final int COPIES = 2;
 
     private final RunningCore current;
+    private final StateSizes sizes;
     private Supplier<FreeSpace> freeSpace = () -> FreeSpace.UNLIMITED;
-    private boolean usesLastQuarter;
-    private boolean isLastResort;
-    private LongSupplier stateGrowth = () -> 0;
-    private LongSupplier leastBacklog = () -> 0;
-    private long growthBytes;
-    private long refusedBytes;
+    private Allowance allowance = Allowance.USUAL;
+    private Refusal refusal = Refusal.NONE;
     private long refusedInViewId;
-    private boolean wasRefusedAsLastResort;
-    private boolean wasBaseRefused;
 
     private FreeSpace lastMeasurement = FreeSpace.UNLIMITED;
     /** Feeds that were admitted since the last measurement, and just before it. It may show none of them yet. */
@@ -39,8 +35,9 @@ public final class Headroom implements CatchUpSpace {
 
     private long admittedEarlierBytes;
 
-    public Headroom(RunningCore current) {
+    public Headroom(RunningCore current, StateSizes sizes) {
         this.current = current;
+        this.sizes = sizes;
     }
 
     /** @param measurements returns a new object for each measurement */
@@ -52,70 +49,24 @@ public final class Headroom implements CatchUpSpace {
         return freeSpace.get();
     }
 
-    void setUsesLastQuarter(boolean value) {
-        usesLastQuarter = value;
-    }
-
-    /** @param bytes by how much the state is expected to grow until this server has caught up */
-    void setStateGrowth(LongSupplier bytes) {
-        stateGrowth = bytes;
-    }
-
-    /** @param bytes the least size of the log from this server's state to the newest one */
-    void setLeastBacklog(LongSupplier bytes) {
-        leastBacklog = bytes;
-    }
-
-    /** Whether that growth must fit before any of the backlog is stored. To be called with every tick. */
-    void setChecksGrowth(boolean value) {
-        growthBytes = value ? stateGrowth.getAsLong() : 0;
-    }
-
-    /** While this is set, repeated overwrites in a base need space only in the log. */
-    void setLastResort(boolean value) {
-        isLastResort = value;
-    }
-
-    /** How much this server may still store. Negative if it has already stored more. */
-    long availableBytes() {
-        return usesLastQuarter ? space().usableBytes() : space().spareBytes();
-    }
-
-    /** The least that catching up is known to need. A refusal lapses with its view, whose base may never be needed. */
-    long neededBytes() {
-        boolean isStillRefused = refusedInViewId == decidedViewId() && (wasRefusedAsLastResort || !isLastResort);
-        long bytes = Math.max(growthBytes, isStillRefused ? refusedBytes : 0);
-        return isBaseRefused() ? Math.max(bytes, leastBaseBytes()) : bytes;
-    }
-
-    /** Only then is it known that catching up takes a base. Feeds or a state copy may need less space. */
-    private boolean isBaseRefused() {
-        return wasBaseRefused && refusedInViewId == decidedViewId();
-    }
-
-    /** The least that the rest of a base needs. All of the log's file may be free, or may hold some of it already. */
-    private long leastBaseBytes() {
-        FreeSpace space = space();
-        long logBytes = Math.max(0, leastBacklog.getAsLong() - space.logFileBytes());
-        return space.isOneDisk() ? logBytes + stateGrowth.getAsLong() : Math.max(0, logBytes - space.logOnlyBytes());
+    void setAllowance(Allowance next) {
+        allowance = next;
     }
 
     Missed missed() {
-        Missed.Refusal refusal = refusedInViewId == decidedViewId()
-                ? new Missed.Refusal(refusedBytes, wasBaseRefused, wasRefusedAsLastResort)
-                : Missed.Refusal.NONE;
-        return new Missed(stateGrowth.getAsLong(), leastBacklog.getAsLong(), refusal);
+        FreeSpace space = space();
+        Collection<Integer> voterIds = current.core().status().countedVoterIds();
+        return new Missed(
+                sizes.growthBytes(voterIds, space.livesOffReserve()) - space.stateOnlyBytes(),
+                sizes.leastLogBytes(voterIds),
+                refusedInViewId == decidedViewId() ? refusal : Refusal.NONE);
     }
 
-    Allowance allowance() {
-        return new Allowance(
-                usesLastQuarter ? Allowance.Floor.VOTE : Allowance.Floor.QUARTER_OF_RESERVE, isLastResort, growthBytes);
+    private boolean fits(long bytes) {
+        return bytes <= allowance.availableBytes(space());
     }
 
-    boolean fits(long bytes) {
-        return bytes <= availableBytes();
-    }
-
+    /** Rule S20. */
     @Override
     public boolean admitsFeed(long bytes, long unwrittenBytes) {
         if (bytes == 0) {
@@ -127,17 +78,15 @@ public final class Headroom implements CatchUpSpace {
             admittedBytes = 0;
         }
         setRefused(fits(COPIES * bytes) ? 0 : COPIES * bytes, false);
-        boolean admits =
-                fits(growthBytes) && fits(COPIES * (bytes + admittedBytes + admittedEarlierBytes) + unwrittenBytes);
+        boolean admits = fits(allowance.growthBytes())
+                && fits(COPIES * (bytes + admittedBytes + admittedEarlierBytes) + unwrittenBytes);
         admittedBytes += admits ? bytes : 0;
         return admits;
     }
 
     @Override
     public boolean mayFetchBase() {
-        // Asking takes no more space than a vote, and shows whether releasing the reserve file would be in vain.
-        long creditBytes = !isBaseRefused() && fits(0) ? space().releasableBytes() : 0;
-        return neededBytes() == 0 || fits(neededBytes() - creditBytes);
+        return LowDiskRules.mayFetchBase(allowance, space(), missed());
     }
 
     @Override
@@ -145,10 +94,10 @@ public final class Headroom implements CatchUpSpace {
         return new IncomingBase();
     }
 
-    /** None of it is applied before the view has begun, so the space for that must be left. */
+    /** Rule S21. None of it is applied before the view has begun, so the space for that must be left. */
     private final class IncomingBase implements Base {
         private final BaseSize size = new BaseSize();
-        private final long availableAtStart = availableBytes();
+        private final long availableAtStart = allowance.availableBytes(space());
         private final long logOnlyBytes = space().logOnlyBytes();
         private long storedBytes;
         private long logGrowthBytes;
@@ -159,10 +108,11 @@ public final class Headroom implements CatchUpSpace {
         public boolean admits(List<LogRange> parts) {
             parts.forEach(size::add);
             long bytes = size.bytes();
-            long applyBytes = Math.max(stateGrowth.getAsLong(), isLastResort ? growthBesideLog() : bytes);
+            Missed missed = missed();
+            long applyBytes = Math.max(missed.growthBytes(), allowance.isLastResort() ? growthBesideLog() : bytes);
             long logBytes = logGrowthBytes + Math.max(0, bytes - storedBytes - logReusableBytes);
             neededBytes = besideState(logBytes) + applyBytes;
-            boolean restFits = fits(applyBytes) && fits(leastBaseBytes());
+            boolean restFits = fits(applyBytes) && fits(LowDiskRules.leastBaseBytes(space(), missed));
             boolean admits = bytes == 0 || neededBytes <= availableAtStart && restFits;
             // The next attempt reuses what this one has taken.
             setRefused(admits ? 0 : neededBytes - besideState(logGrowthBytes), !admits);
@@ -193,10 +143,8 @@ public final class Headroom implements CatchUpSpace {
     }
 
     private void setRefused(long bytes, boolean isBase) {
-        refusedBytes = bytes;
-        wasBaseRefused = isBase;
+        refusal = bytes == 0 && !isBase ? Refusal.NONE : new Refusal(bytes, isBase, allowance.isLastResort());
         refusedInViewId = decidedViewId();
-        wasRefusedAsLastResort = isLastResort;
     }
 
     private long decidedViewId() {

@@ -39,15 +39,14 @@ final class LowDiskRules {
         long shortfallBytes = neededBytes - allowance.availableBytes(space);
         boolean stops = stops(before.recovery(), facts, neededBytes, shortfallBytes);
         boolean recovers = stops || before.recovery() != Recovery.NONE && (space.isLow() || !facts.serves());
-        boolean hasNoView = recovers && facts.vote() == Vote.HEARS_MAJORITY && facts.others().view() == View.NO_MEMBER;
+        boolean hasNoView = recovers
+                && facts.vote() == Vote.HEARS_MAJORITY
+                && facts.others().view() == View.NO_MEMBER;
         long noViewSinceNanos = since(hasNoView, before.noViewSinceNanos(), facts);
         boolean writesWait = recovers && isCertainlyNeeded(noViewSinceNanos, facts);
         boolean fileSuffices = shortfallBytes <= space.releasableBytes();
-        Recovery recovery = !stops
-                ? recovers ? Recovery.RESUMED : Recovery.NONE
-                : writesWait && !fileSuffices
-                        ? Recovery.BLOCKS_WRITES
-                        : isNeeded(facts) ? Recovery.STOPPED_BUT_NEEDED : Recovery.STOPPED;
+        Recovery resumed = recovers ? Recovery.RESUMED : Recovery.NONE; // rule S16
+        Recovery recovery = stops ? stopped(writesWait && !fileSuffices, facts) : resumed;
         return new DiskPlan(
                 announcement(before.announcement(), space),
                 limit,
@@ -83,7 +82,8 @@ final class LowDiskRules {
             return Limit.STEPPED_OUT; // rule S5
         }
         // A member keeps its limit until it has left, because its successor may fail to join.
-        boolean isKeptIn = before.limit().limitsAll() || hasLasted(before.leavingSinceNanos(), LEAVE_TIMEOUT_NANOS, facts);
+        boolean isKeptIn =
+                before.limit().limitsAll() || hasLasted(before.leavingSinceNanos(), LEAVE_TIMEOUT_NANOS, facts);
         return isKeptIn && !mayStandIn ? Limit.LEAVING_WITH_LIMIT : Limit.LEAVING; // rules S6 and S7
     }
 
@@ -98,12 +98,16 @@ final class LowDiskRules {
         FreeSpace space = facts.space();
         boolean isOutside = !facts.isMember();
         boolean limitsOthers = limit.limitsAll() || before.limit().limitsAll() || facts.isLiftingLimit();
-        boolean isGrowthRefused = limitsOthers && facts.serves() || facts.others().anyIsLow();
+        boolean isGrowthRefused =
+                limitsOthers && facts.serves() || facts.others().anyIsLow();
+        // Rules S8 and S9. While growth is refused, the log brings the deletes that free space.
         boolean usesLastQuarter = isOutside && isNeeded(facts) || space.isLow() && isGrowthRefused;
+        // Rule S10
         boolean isLastResort = isOutside
                 && before.recovery() != Recovery.NONE
                 && !space.isLow()
                 && isCertainlyNeeded(before.noViewSinceNanos(), facts);
+        // Rule S11. The sizes are estimates, so they guard only the reserve and its file. Other space is worth a try.
         boolean checksGrowth = isOutside && space.livesOffReserve() || isLastResort;
         return new Allowance(
                 usesLastQuarter ? Floor.VOTE : Floor.QUARTER_OF_RESERVE,
@@ -119,7 +123,16 @@ final class LowDiskRules {
         return refusal.isBase() ? Math.max(bytes, leastBaseBytes(space, missed)) : bytes;
     }
 
-    /** The least that the rest of a base needs. All of the log's file may be free, or may hold some of it already. */
+    /** Rule S23. */
+    static boolean mayFetchBase(Allowance allowance, FreeSpace space, Missed missed) {
+        long availableBytes = allowance.availableBytes(space);
+        // Asking takes no more space than a vote, and shows whether releasing the reserve file would be in vain.
+        long creditBytes = !missed.refusal().isBase() && availableBytes >= 0 ? space.releasableBytes() : 0;
+        long neededBytes = neededBytes(allowance, space, missed);
+        return neededBytes == 0 || neededBytes <= availableBytes + creditBytes;
+    }
+
+    /** Rule S22. All of the log's file may be free, or may hold some of it already. */
     static long leastBaseBytes(FreeSpace space, Missed missed) {
         long logBytes = Math.max(0, missed.dataBytes() - space.logFileBytes());
         return space.isOneDisk() ? logBytes + missed.growthBytes() : Math.max(0, logBytes - space.logOnlyBytes());
@@ -127,18 +140,27 @@ final class LowDiskRules {
 
     private static boolean stops(Recovery before, DiskFacts facts, long neededBytes, long shortfallBytes) {
         if (facts.isMember() || facts.place() == Place.COPYING_STATE && !before.isStopped()) {
-            return false;
+            return false; // rule S12: a copy fills the disk only for a while, and checks the space itself
         }
         if (before.isStopped() && facts.space().isLow() && !isNeeded(facts)) {
-            return true;
+            return true; // rule S13, or it would take clients and drop them again with each bit of freed space
         }
-        return shortfallBytes > 0 && (neededBytes > 0 || facts.others().view() != View.NO_MEMBER);
+        return shortfallBytes > 0 && (neededBytes > 0 || facts.others().view() != View.NO_MEMBER); // rule S14
+    }
+
+    /** Rule S15. */
+    private static Recovery stopped(boolean blocksWrites, DiskFacts facts) {
+        if (blocksWrites) {
+            return Recovery.BLOCKS_WRITES;
+        }
+        return isNeeded(facts) ? Recovery.STOPPED_BUT_NEEDED : Recovery.STOPPED;
     }
 
     private static ReserveFileUse reserveFile(Recovery recovery, boolean letsWritesResume, DiskFacts facts) {
         if (letsWritesResume || recovery != Recovery.NONE && facts.isMember()) {
-            return ReserveFileUse.RELEASE;
+            return ReserveFileUse.RELEASE; // rules S17 and S18
         }
+        // Rule S19. Until the base is applied, the state may still need the space.
         return facts.service() == Service.SERVING ? ReserveFileUse.GROW : ReserveFileUse.KEEP;
     }
 
