@@ -63,6 +63,8 @@ class AdminContentTest {
             "lockstep conf: (\\w+Timeout|4lw\\..*|admin\\..*|nio\\..*|clientPortAddress)=.*",
             "\\w+ (conf|/configuration): data(Dir|LogDir|_dir|_log_dir)=\"?DIRECTORY/data/(version-2|lockstep-3)\"?",
             "\\w+ (srvr|stat|envi|mntr|/\\w+): (Zookeeper |zookeeper\\.|zk_)?version\\W+3\\.9\\.7-.*",
+            // lines of ZooKeeper 3.10
+            "lockstep (envi|/environment): jvm\\.memory\\.(free|max|total)=.*",
             // ZooKeeper counts the answer to a four-letter word as several packets
             "\\w+ (srvr|stat|/server_stats|/stats): (Sent: |server_stats\\.packets_sent=)\\d+",
             // ZooKeeper counts the data of /zookeeper/config

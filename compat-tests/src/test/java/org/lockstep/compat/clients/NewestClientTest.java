@@ -38,8 +38,10 @@ class NewestClientTest {
 
             cli.expect("ls /a", "[e-0000000000]");
             cli.expect("get /private", "secret");
-            assertTrue(cli.run("set /a two").toString().contains("type:NodeDataChanged path:/a "));
-            assertTrue(cli.run("delete /ttl").toString().contains("type:NodeDeleted path:/ttl "));
+            cli.run("set /a two");
+            cli.awaitEvent("NodeDataChanged", "/a");
+            cli.run("delete /ttl");
+            cli.awaitEvent("NodeDeleted", "/ttl");
         }
     }
 }

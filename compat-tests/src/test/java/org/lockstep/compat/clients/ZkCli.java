@@ -128,6 +128,13 @@ public final class ZkCli implements AutoCloseable {
         }
     }
 
+    /** Waits for a watch's event, which another thread prints, and so may follow the command's own output. */
+    void awaitEvent(String type, String path) throws InterruptedException {
+        while (transcript.stream().noneMatch(line -> line.contains("type:" + type + " path:" + path + " "))) {
+            next();
+        }
+    }
+
     /** Ends the session with {@code quit}; returns the exit code. */
     int quit() throws Exception {
         send("quit");
