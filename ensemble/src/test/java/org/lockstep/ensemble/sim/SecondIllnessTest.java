@@ -54,6 +54,41 @@ class SecondIllnessTest {
     }
 
     @Test
+    void aReturningVoterCountsAsNoBetterThanTheMembersWere() {
+        loseOnePacketAfterAReturn();
+    }
+
+    @Tag("planted")
+    @Test
+    void theSimulatorFindsHarmThatIsComparedWithAStandbys() {
+        SourceEdit bug = PlantedBug.edit("context/LagMeter", "context.penalties.strikesOf(serverId) > 0", "false");
+        new PlantedCore(List.of(bug)).assertFinds("the view changed", SecondIllnessTest::loseOnePacketAfterAReturn);
+    }
+
+    /** The link between the two members is bad only while server 3 is a standby. */
+    private static void loseOnePacketAfterAReturn() {
+        Outage outage = Outage.withManyClients(1, 3);
+        outage.node(3).pause(200 * MILLI);
+        outage.runUntil(() -> outage.members().size() == 2);
+        for (int i = 0; i < 4; i++) {
+            stallLink(outage, 1, 2);
+        }
+        outage.runUntil(() -> outage.members().size() == 3);
+        long before = outage.views();
+        outage.runFor(500 * MILLI);
+        stallLink(outage, 3, 2);
+        outage.runFor(SECOND);
+        Checker.require(outage.views() == before, "the view changed %d times", outage.views() - before);
+    }
+
+    private static void stallLink(Outage outage, int from, int to) {
+        outage.simulation.network().slowDown(from, to, 200 * MILLI);
+        outage.runFor(50 * MILLI);
+        outage.simulation.network().slowDown(from, to, 0);
+        outage.runFor(250 * MILLI);
+    }
+
+    @Test
     void aSickStandbyStillReplacesAMemberWhoseDiskHangs() {
         Outage outage = withSickStandby3();
         outage.node(2).stickDisk();

@@ -206,6 +206,19 @@ public final class LagMeter {
             // It stays out for long, and must not seem free of the hiccups that all servers have.
             server.hiccups.add(Math.min(server.silence - USUAL_SILENCE_NANOS, 2 * NOTICEABLE_NANOS));
         }
+        if (!isMember && context.penalties.strikesOf(serverId) > 0) {
+            // No write waits for a standby, so its low harm does not show that it would do better than the members.
+            server.harm = Math.max(server.harm, leastHarmOfOthers(view));
+        }
+    }
+
+    private long leastHarmOfOthers(ViewRecord view) {
+        long least = Long.MAX_VALUE;
+        for (MemberId member : view.members()) {
+            Server server = server(member.serverId());
+            least = server == own ? least : Math.min(least, server.harm);
+        }
+        return least == Long.MAX_VALUE ? 0 : least;
     }
 
     /** Another request is going to this server. A ping that is due soon goes now, and shares its packets both ways. */
