@@ -54,6 +54,9 @@ public final class UnappliedWrites {
     private long viewId;
     /** All earlier views are applied. It is below {@link #viewId} while slots of the next view are ahead of its beginning. */
     private long begunViewId;
+    /** The view that {@link #viewId} has replaced before its own beginning, and how far that is applied. */
+    private long carriedViewId = -1;
+    private long carriedApplied;
     private long reading;
     private boolean readingLarge;
 
@@ -92,6 +95,8 @@ public final class UnappliedWrites {
     private void carryInto(long newViewId) {
         toldAll();
         readFootprints();
+        carriedViewId = viewId;
+        carriedApplied = applied;
         viewId = newViewId;
         Arrays.fill(told, -1);
         carry(lastTouching);
@@ -163,6 +168,7 @@ public final class UnappliedWrites {
     /** Everything up to here is applied. */
     public void applied(Position position) {
         if (position.viewId() != viewId) {
+            carriedApplied = position.viewId() == carriedViewId ? Order.of(position) : carriedApplied;
             return;
         }
         applied = Order.of(position);
@@ -183,7 +189,8 @@ public final class UnappliedWrites {
 
     /** Whether the place {@code order} ({@link Order}) of the view {@code ofViewId} is behind this member. */
     public boolean isApplied(long ofViewId, long order) {
-        return ofViewId < begunViewId || ofViewId == viewId && order <= applied;
+        return ofViewId < begunViewId || ofViewId == viewId && order <= applied
+                || ofViewId == carriedViewId && order <= carriedApplied;
     }
 
     /** The place to wait for before anything of this hash is read; {@link Order#NONE}, or one that is applied, for none. */

@@ -161,6 +161,22 @@ class UnappliedWritesTest {
     }
 
     @Test
+    void aReadThatAlreadyWaitsNeedsNoMoreOfTheOldViewThanBefore() {
+        receive(at(1, 0, 0), 7);
+        receive(at(1, 1, 0), 8);
+        tell(at(1, 1, 0));
+        long untouched = writes.lastTouching(9);
+        long first = writes.lastTouching(7);
+        long second = writes.lastTouching(8);
+        receive(at(2, 0, 1), 6);
+        assertTrue(writes.isApplied(1, untouched), "it waited only for a lease");
+        assertFalse(writes.isApplied(1, first));
+        writes.applied(at(1, 0, 0));
+        assertTrue(writes.isApplied(1, first));
+        assertFalse(writes.isApplied(1, second));
+    }
+
+    @Test
     void whatOthersMayHaveWithoutAWordIsWaitedForToo() {
         receive(at(1, 0, 0), 7);
         receive(at(1, 0, 1), 8);

@@ -118,7 +118,6 @@ final class RequestHandler implements Connection.Host {
 
     /** Sends the replies and events that applying a run of slots has produced. */
     void afterDelivery() {
-        pipeline.waitingPings().afterDelivery();
         int answered = flushes.afterDelivery();
         if (answered > 0) {
             stats.pipeline().connectionsPerDelivery.update(answered);

@@ -22,8 +22,7 @@ import org.lockstep.wire.OpCode;
  */
 @NullMarked
 final class WaitingPings {
-    /** The connections are searched only once no slot has been applied for this long. */
-    private static final long STALL_NANOS = MILLISECONDS.toNanos(250);
+    private static final long SEARCH_INTERVAL_NANOS = MILLISECONDS.toNanos(250);
 
     private final ExpiryGuard expiryGuard;
     private final ReadStage reads;
@@ -31,25 +30,20 @@ final class WaitingPings {
     /** When each connection that has a slow request last got a ping reply. */
     private final Map<Connection, Long> repliedNanos = new HashMap<>();
 
-    private boolean hasApplied;
-    private long appliedNanos;
+    private long searchedNanos;
 
     WaitingPings(ExpiryGuard expiryGuard, ReadStage reads, FrontendClock clock) {
         this.expiryGuard = expiryGuard;
         this.reads = reads;
         this.clock = clock;
-    }
-
-    void afterDelivery() {
-        hasApplied = true;
+        searchedNanos = clock.nanos();
     }
 
     /** To be called while any request is queued. */
     void tick(Collection<Connection> open) {
         clock.refresh();
-        appliedNanos = hasApplied ? clock.nanos() : appliedNanos;
-        hasApplied = false;
-        if (clock.nanos() - appliedNanos >= STALL_NANOS) {
+        if (clock.nanos() - searchedNanos >= SEARCH_INTERVAL_NANOS) {
+            searchedNanos = clock.nanos();
             List<Connection> waiting = open.stream()
                     .filter(connection -> connection.queue.size() > 1)
                     .toList();

@@ -469,7 +469,6 @@ final class Incarnation implements TransportListener, Effect.Families {
         Turn turn = any ? turns.get() : null;
         while (canApply()) {
             boolean wasInSlot = inSlot; // some wait for its end, and are served before the next one is half applied
-            turn = resting && inSlot ? turns.get() : turn;
             applyFirst(turn);
             if (over && core.status().role() instanceof Role.Excluded) {
                 return;
@@ -480,6 +479,7 @@ final class Incarnation implements TransportListener, Effect.Families {
             } else if (resting && later.peek() instanceof Effect.Deliver) {
                 overtimeSpent = loop.nanoTime() - end > OVERTIME_NANOS_MAX;
             }
+            overtimeSpent |= inSlot; // reads need their leases renewed while a long request goes on
         }
         if (resting || awaitsFetches()) {
             freshReads.servedBehind(lastStable);

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.sim.SteadyClient.Work;
+import org.lockstep.wire.ErrorCode;
 
 /**
  * Troubles that all servers share, alone or with a second fault on top. They stay within ZooKeeper's limits, so no
@@ -20,6 +21,7 @@ import org.lockstep.replica.sim.SteadyClient.Work;
  */
 final class SharedTroubles {
     private static final long TROUBLE_NANOS = 30 * SECOND;
+    private static final int LONG_REQUEST_ZNODES = 2000;
 
     enum Trouble {
         SLOW_DISKS,
@@ -43,9 +45,17 @@ final class SharedTroubles {
         /** The restarted server could join, but that would stop writes for seven fsyncs. */
         RETURN_ON_SLOW_DISKS,
         RECONNECTION_ON_SLOW_DISKS,
+        /** Clients that never ping move at all phases of an fsync. */
+        MOVES_ON_SLOW_DISKS,
         OBSERVER_ON_SLOW_DISKS,
         /** A server wakes from a long pause when all disks are slow, and has to read the others' logs. */
         STANDBY_ON_SLOW_DISKS,
+        /** A server is killed while all apply a request that outlasts a client's patience. */
+        CRASH_DURING_A_LONG_REQUEST,
+        /** One survivor is still applying the old view when the other has answered a later write of it. */
+        READ_BEHIND_A_LONG_REQUEST,
+        /** After a blip, one of a member's links works again a moment before the other. */
+        UNEVEN_END_OF_A_BLIP,
         /** The clients of a server that stays cut off must move in time. */
         LASTING_PARTITION
     }
@@ -155,8 +165,12 @@ final class SharedTroubles {
             case CRASH_ON_SLOW_DISKS -> slowDisks(5500 * MILLI, () -> crashOnSlowDisks(victim));
             case RETURN_ON_SLOW_DISKS -> returnOnSlowDisks(victim);
             case RECONNECTION_ON_SLOW_DISKS -> slowDisks(5 * SECOND, this::reconnectOnSlowDisks);
-            case STANDBY_ON_SLOW_DISKS -> standbyOnSlowDisks(victim);
+            case MOVES_ON_SLOW_DISKS -> moveOnSlowDisks();
+            case STANDBY_ON_SLOW_DISKS -> machines.forEach(this::standbyOnSlowDisks);
             case OBSERVER_ON_SLOW_DISKS -> slowDisks(7 * SECOND, () -> pass(TROUBLE_NANOS));
+            case CRASH_DURING_A_LONG_REQUEST -> crashDuringLongRequest(victim);
+            case READ_BEHIND_A_LONG_REQUEST -> readBehindLongRequest(victim);
+            case UNEVEN_END_OF_A_BLIP -> slowDisks(SECOND, () -> endBlipUnevenly(victim));
             case LASTING_PARTITION -> partition(victim);
         }
     }
@@ -207,10 +221,7 @@ final class SharedTroubles {
                 clients.stream().allMatch(client -> client.disconnections() <= 1),
                 "a client that has moved is not kept%n%s",
                 simulation);
-        for (SteadyClient client : clients) {
-            boolean staysQuick = client.work() == Work.READS && !excused.contains(client);
-            require(!staysQuick || client.longestWaitNanos() < SECOND, "a read waits for the view change");
-        }
+        requireQuickReads();
     }
 
     private void returnOnSlowDisks(Machine victim) {
@@ -237,6 +248,27 @@ final class SharedTroubles {
         pass(TROUBLE_NANOS);
     }
 
+    private void moveOnSlowDisks() {
+        List<SteadyClient> moving = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            moving.add(new SteadyClient(simulation, 1, Work.PIPELINES));
+            pass(100 * MILLI);
+        }
+        slowDisks(7 * SECOND, () -> {
+            pass(10 * SECOND);
+            for (SteadyClient client : moving) {
+                client.hangUp();
+                pass(700 * MILLI);
+            }
+            pass(TROUBLE_NANOS);
+        });
+        require(
+                moving.stream().allMatch(client -> client.disconnections() == 1),
+                "a client that has moved is not kept%n%s",
+                simulation);
+        moving.forEach(SteadyClient::leave);
+    }
+
     private void standbyOnSlowDisks(Machine victim) {
         clients.stream()
                 .filter(client -> client.serverId() == victim.serverId())
@@ -252,6 +284,85 @@ final class SharedTroubles {
             // The simulated log returns few slots with each read, and a read follows each fsync.
             require(reached.size() >= 8, "the standby does not catch up%n%s", simulation);
         });
+        pass(TROUBLE_NANOS);
+    }
+
+    private void crashDuringLongRequest(Machine victim) {
+        Machine survivor = machines.get(victim.serverId() % 3);
+        beginLongRequest(clientAt(survivor));
+        pass(SECOND);
+        crash(victim);
+        pass(13 * SECOND);
+        require(survivor.state().isHalfApplied(), "the request was finished without yielding");
+        setStepNanos(0);
+        requireQuickReads();
+    }
+
+    private void readBehindLongRequest(Machine victim) {
+        Machine quick = machines.get(victim.serverId() % 3);
+        Client writer = clientAt(quick);
+        Client reader = clientAt(machines.get(quick.serverId() % 3));
+        beginLongRequest(writer);
+        pass(100 * MILLI);
+        writer.sendBeside(SubtreeRequests.create("/after"), (error, zxid, body) -> {});
+        pass(100 * MILLI);
+        crash(victim);
+        quick.process().setStepNanos(0);
+        pass(SECOND);
+        require(Checker.exists(quick.state(), "/after"), "the write is not applied%n%s", simulation);
+        int[] result = {ErrorCode.CONNECTION_LOSS};
+        reader.sendBeside(SubtreeRequests.getData("/after", false), (error, zxid, body) -> result[0] = error);
+        pass(300 * MILLI);
+        setStepNanos(0);
+        pass(SECOND);
+        require(result[0] == ErrorCode.OK, "a read of an acknowledged write ends with %d", result[0]);
+    }
+
+    private Client clientAt(Machine machine) {
+        Client client = simulation.addClient();
+        client.onlyPing();
+        require(world.runTo(client::isConnected, 5 * SECOND), "the client is not served%n%s", simulation);
+        client.moveTo(machine.serverId());
+        pass(SECOND);
+        return client;
+    }
+
+    private void beginLongRequest(Client writer) {
+        setStepNanos(8 * MILLI);
+        writer.sendBeside(
+                SubtreeRequests.multi(IntStream.range(0, LONG_REQUEST_ZNODES)
+                        .mapToObj(i -> SubtreeRequests.create("/long" + i))
+                        .toList()),
+                (error, zxid, body) -> {});
+    }
+
+    private void setStepNanos(long nanos) {
+        machines.stream()
+                .filter(Machine::isUp)
+                .forEach(machine -> machine.process().setStepNanos(nanos));
+    }
+
+    private void requireQuickReads() {
+        for (SteadyClient client : clients) {
+            boolean staysQuick = client.work() == Work.READS && !excused.contains(client);
+            long waitedNanos = client.longestWaitNanos();
+            require(!staysQuick || waitedNanos < SECOND, "a read waits %d ms for the view change", waitedNanos / MILLI);
+        }
+    }
+
+    private void endBlipUnevenly(Machine victim) {
+        pass(5 * SECOND);
+        long before = victim.replica().status().decided().viewId();
+        machines.forEach(machine -> simulation.network().isolate(machine.serverId()));
+        pass(3 * SECOND);
+        simulation.network().heal();
+        int late = 1 + victim.serverId() % machines.size();
+        simulation.network().cut(victim.serverId(), late);
+        simulation.network().cut(late, victim.serverId());
+        pass(500 * MILLI);
+        simulation.network().heal();
+        pass(15 * SECOND);
+        require(victim.replica().status().decided().viewId() == before, "the view has changed%n%s", simulation);
     }
 
     private void partition(Machine victim) {

@@ -50,6 +50,22 @@ class SharedTroublesTest {
                 Scenario.STANDBY_ON_SLOW_DISKS,
                 "does not catch up",
                 List.of(PlantedBug.edit("following/Follower", "context.peers.commitLimitNanos() / 2", "0"))),
+        LONG_REQUEST_STOPS_YIELDING(
+                Scenario.CRASH_DURING_A_LONG_REQUEST,
+                "without yielding",
+                edit("replica/Incarnation", "applyFirst(turn);", "applyFirst(mustNotRest() ? Turn.ENDLESS : turn);")),
+        READ_FORGETS_THE_OLD_VIEW(
+                Scenario.READ_BEHIND_A_LONG_REQUEST,
+                "a read of an acknowledged write",
+                List.of(PlantedBug.edit("UnappliedWrites", "order > applied ? Order.NONE : UNTOUCHED", "UNTOUCHED"))),
+        BLAMES_THE_LAST_LINK_TO_RETURN(
+                Scenario.UNEVEN_END_OF_A_BLIP,
+                "the view has changed",
+                List.of(PlantedBug.edit("election/HealthMonitor", "context.diskPace.isViewChangeCostly()", "false"))),
+        SILENCE_AFTER_THE_ATTACH(
+                Scenario.MOVES_ON_SLOW_DISKS,
+                "is not kept",
+                edit("frontend/session/EarlyAnswers", "&& isSilent", "&& false")),
         HANDSHAKE_WAITS_FOR_THE_DISK(
                 Scenario.RECONNECTION_ON_SLOW_DISKS,
                 "cannot reconnect",

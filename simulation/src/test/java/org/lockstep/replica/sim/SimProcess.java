@@ -27,6 +27,7 @@ final class SimProcess implements MainLoop {
     private boolean awake;
     private boolean running;
     private long spentNanos;
+    private long stepNanos;
     private long freeAt;
     private long standsStillUntil;
     private boolean dead;
@@ -163,10 +164,19 @@ final class SimProcess implements MainLoop {
         requireAlive();
     }
 
+    /** From now on, long work yields after every step, which takes this long. 0 ends that. */
+    void setStepNanos(long nanos) {
+        stepNanos = nanos;
+    }
+
     /** They end anywhere, and take long enough for something to come meanwhile. */
     @Override
     public Supplier<Turn> newTurns() {
         return () -> steps -> {
+            if (stepNanos > 0) {
+                spend(steps > 0 ? stepNanos : 0);
+                return steps > 0;
+            }
             boolean over = machine.hasLongRequests() && world.oneIn(steps > 0 ? 3 : 20);
             spend(over ? world.some(World.MILLI) : 0);
             return over;

@@ -34,7 +34,6 @@ final class SteadyClient {
     private Line line;
     private int serverId;
     private long sessionId;
-    private int paths;
     private int disconnections;
     private long longestWaitNanos;
     private boolean hasLeft;
@@ -113,7 +112,7 @@ final class SteadyClient {
     }
 
     private final class Line extends ClientLine {
-        private final String path = "/steady" + sessionId + "-" + serverId + "-" + work + "-" + paths++;
+        private final String path = "/steady" + sessionId + "-" + serverId + "-" + work + "-" + world.now();
         private long askedAt;
         private boolean exists;
 

@@ -44,6 +44,10 @@ final class SubtreeRequests {
         return new Request(OpCode.CREATE_IF_NOT_EXISTS, body.writeInt(flags));
     }
 
+    static Request create(String path) {
+        return new Request(OpCode.CREATE, createIfNotExists(path, "", PERSISTENT).body);
+    }
+
     static Request remove(String path, int limit) {
         return new Request(
                 OpCode.REMOVE_RECURSIVE, new JuteWriter().writeString(path).writeInt(limit));

@@ -228,9 +228,13 @@ public final class Peers {
 
     /** Whether a majority of the voters, including this one, was heard from recently. A server with a new disk has no vote yet. */
     public boolean hearsMajority() {
+        return hasHeardMajorityWithin(timeoutNanos);
+    }
+
+    public boolean hasHeardMajorityWithin(long nanos) {
         int count = electorate.counts(self.serverId()) ? 1 : 0;
         for (Peer peer : peers) {
-            count += isFresh(peer.heardAt) && electorate.counts(peer.member) ? 1 : 0;
+            count += context.running.now() - peer.heardAt < nanos && electorate.counts(peer.member) ? 1 : 0;
         }
         return count >= electorate.majority();
     }

@@ -100,8 +100,10 @@ public final class HealthMonitor {
         context.diskPace.waiting(view.fsyncWaitNanos());
         nextSlot.tick();
         watchHeartbeats();
-        // After a blip, links return one by one. A member that was cut off itself must not blame the last one at once.
-        cutOffAt = context.peers.hearsMajority() ? cutOffAt : context.running.now();
+        // In a blip, links fall silent and return one by one. That is no reason to blame the first or the last.
+        if (!context.peers.hasHeardMajorityWithin(context.options.failureTimeoutNanos() / 2)) {
+            cutOffAt = context.running.now();
+        }
         long connectedNanos = context.diskPace.isViewChangeCostly() ? context.running.now() - cutOffAt : Long.MAX_VALUE;
         for (int rank = 0; rank < members.length; rank++) {
             if (rank != view.me()) {
