@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.backup.SnapshotSource.RefusedException;
+import org.lockstep.zkfiles.Pace;
 import org.lockstep.zkfiles.ZooKeeperData;
-import org.lockstep.zkfiles.io.Pace;
 import org.lockstep.zkfiles.io.WatchedInput;
 
 /** Writes one {@code state.ZXID} and its {@code order.ZXID}. Other threads may read {@link #extent}. */

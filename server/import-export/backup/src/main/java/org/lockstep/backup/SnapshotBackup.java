@@ -7,8 +7,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.zkfiles.Pace;
 import org.lockstep.zkfiles.SnapshotCheck;
-import org.lockstep.zkfiles.io.Pace;
 import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.io.WatchedInput;
 

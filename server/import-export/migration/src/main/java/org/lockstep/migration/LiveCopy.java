@@ -14,11 +14,11 @@ import org.lockstep.state.tables.MigrationStatus;
 import org.lockstep.state.tables.MigrationStatus.Phase;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.zkfiles.Importer;
+import org.lockstep.zkfiles.Pace;
 import org.lockstep.zkfiles.TreeNode;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.ZooKeeperTree;
-import org.lockstep.zkfiles.io.Pace;
 
 /**
  * Copies a running ZooKeeper into the new ensemble and has that follow it, whichever servers of either come and go. What was

@@ -24,7 +24,7 @@ public final class WatchedInput extends FilterInputStream {
         return new WatchedInput(in, copy::write);
     }
 
-    /** Reports how many bytes were read: to a progress bar, or to a {@link Pace}, which holds the sender back. */
+    /** Reports how many bytes were read: to a progress bar, or to a {@code Pace}, which holds the sender back. */
     public static InputStream counted(InputStream in, LongConsumer count) {
         return new WatchedInput(in, (bytes, offset, length) -> count.accept(length));
     }

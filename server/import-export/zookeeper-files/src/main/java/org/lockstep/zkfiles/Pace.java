@@ -1,7 +1,6 @@
-package org.lockstep.zkfiles.io;
+package org.lockstep.zkfiles;
 
 import java.util.concurrent.TimeUnit;
-import org.lockstep.zkfiles.ZooKeeperDataException;
 
 /** Keeps a thread from moving more than so many bytes a second. */
 public final class Pace {
