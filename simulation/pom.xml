@@ -17,6 +17,7 @@
     <dependency><groupId>org.lockstep</groupId><artifactId>server</artifactId><scope>test</scope></dependency>
     <!-- For planting bugs. -->
     <dependency><groupId>org.lockstep</groupId><artifactId>ensemble</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-all</artifactId><scope>test</scope></dependency>
   </dependencies>
 

@@ -40,8 +40,8 @@ class NeedlessWaitTest {
     @ParameterizedTest
     @EnumSource
     void onlyThePlantedBugWaits(Case scenario) {
-        run(scenario);
         new PlantedCore(List.of(scenario.bug)).assertFinds("no write was acknowledged|still", () -> run(scenario));
+        run(scenario);
     }
 
     private static void run(Case scenario) {

@@ -1,12 +1,8 @@
 package org.lockstep.ensemble.sim;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import java.nio.file.Files;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.member.PlantedBug;
@@ -83,11 +79,5 @@ class PlantedBugTest {
         Expected expected = expected(bug);
         assertNotNull(expected, "name a scenario and a violation for this bug, or exclude it above");
         PlantedCore.with(bug).assertFinds(expected.violation(), expected.scenario(), bug);
-    }
-
-    @Test
-    void everyEditMatchesTheSource() {
-        Stream.of(PlantedBug.values()).flatMap(bug -> bug.edits().stream())
-                .forEach(edit -> assertDoesNotThrow(() -> edit.applyTo(Files.readString(edit.file()))));
     }
 }

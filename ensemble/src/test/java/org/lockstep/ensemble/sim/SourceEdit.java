@@ -25,6 +25,21 @@ public record SourceEdit(Path file, String original, String replacement) {
     /** Stays open, so that the jars are indexed only once. */
     private static JavaFileManager classPath;
 
+    private static final ThreadLocal<Boolean> IS_DRY_RUN = ThreadLocal.withInitial(() -> false);
+
+    /** Ends a test in a {@link #dryRun}, once its edits have matched. */
+    public static final class EditsMatch extends RuntimeException {}
+
+    /** While {@code tests} run on this thread, {@link #compile} only matches the edits, and throws {@link EditsMatch}. */
+    public static void dryRun(Runnable tests) {
+        IS_DRY_RUN.set(true);
+        try {
+            tests.run();
+        } finally {
+            IS_DRY_RUN.remove();
+        }
+    }
+
     /** The sources of a package such as {@code replica}, as seen from a module at the top of the repository. */
     public static Path sourcesOf(String topPackage) {
         String module = switch (topPackage) {
@@ -43,6 +58,9 @@ public record SourceEdit(Path file, String original, String replacement) {
         Map<Path, String> sources = new HashMap<>();
         for (SourceEdit edit : edits) {
             sources.put(edit.file, edit.applyTo(sources.getOrDefault(edit.file, Files.readString(edit.file))));
+        }
+        if (IS_DRY_RUN.get()) {
+            throw new EditsMatch();
         }
         Map<String, byte[]> classes = new HashMap<>();
         if (sources.isEmpty()) {
@@ -75,7 +93,7 @@ public record SourceEdit(Path file, String original, String replacement) {
     }
 
     /** @throws IllegalStateException if the file does not contain the original text exactly once */
-    String applyTo(String source) {
+    private String applyTo(String source) {
         int at = source.indexOf(original);
         if (at < 0 || source.indexOf(original, at + 1) >= 0) {
             throw new IllegalStateException(file + " must contain this text exactly once: " + original);

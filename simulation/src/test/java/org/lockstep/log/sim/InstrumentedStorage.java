@@ -47,7 +47,8 @@ final class InstrumentedStorage extends ClassLoader {
 
     InstrumentedStorage(List<SourceEdit> plantedFault) throws IOException {
         super(InstrumentedStorage.class.getClassLoader());
-        edited = SourceEdit.compile(plantedFault);
+        // A dry run ends in compile(), which must not happen while a test class creates its unmodified copy.
+        edited = plantedFault.isEmpty() ? Map.of() : SourceEdit.compile(plantedFault);
     }
 
     @Override
