@@ -30,7 +30,7 @@ public final class HealthMonitor {
     private static final class Member {
         final Observation observation = new Observation();
         final StallTimer heartbeat;
-        final StallTimer deafness;
+        final StallTimer cutLink;
         final StallTimer applying;
         final StallTimer syncing;
         long applyTarget = Order.NONE;
@@ -39,7 +39,7 @@ public final class HealthMonitor {
         Member(Context context) {
             observation.isMember = true;
             heartbeat = new StallTimer(context.running::now).restart();
-            deafness = new StallTimer(context.running::now).restart();
+            cutLink = new StallTimer(context.running::now).restart();
             applying = new StallTimer(context.running::now).restart();
             syncing = new StallTimer(context.running::now).restart();
         }
@@ -108,7 +108,7 @@ public final class HealthMonitor {
                 Observation seen = member(rank);
                 seen.hasExited = hasExited(rank) || isReplaced(rank);
                 seen.heartbeatSilenceNanos = Math.min(heartbeatSilenceNanos(rank), connectedNanos);
-                seen.deafNanos = Math.min(deafNanos(rank), connectedNanos);
+                seen.cutLinkNanos = Math.min(cutLinkNanos(rank), connectedNanos);
                 seen.winsOwnLink = links.winsAgainstThis(rank);
                 seen.holdsSlotNanos = nextSlot.heldUpNanos(rank);
                 seen.fsyncStallNanos = fsyncStallNanos(rank);
@@ -139,11 +139,11 @@ public final class HealthMonitor {
         view.noteSilent(silent);
     }
 
-    private long deafNanos(int rank) {
+    private long cutLinkNanos(int rank) {
         if (view.table().hears(rank, view.me())) {
-            members[rank].deafness.restart();
+            members[rank].cutLink.restart();
         }
-        return members[rank].deafness.nanos();
+        return members[rank].cutLink.nanos();
     }
 
     private boolean isReplaced(int rank) {

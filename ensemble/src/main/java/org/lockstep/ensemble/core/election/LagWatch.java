@@ -142,7 +142,8 @@ final class LagWatch {
         for (long left = lagging; left != 0; left &= left - 1) {
             int rank = Long.numberOfTrailingZeros(left);
             StandbyReason reason = report.getOrDefault(view.serverId(rank), StandbyReason.STALLED);
-            context.out.note("is moving server " + view.serverId(rank) + " to standby: " + reason.description());
+            context.out.note("is moving server " + view.serverId(rank) + " to standby: " + reason.description()
+                    + verdicts[rank].logSuffix());
         }
         return lagging;
     }

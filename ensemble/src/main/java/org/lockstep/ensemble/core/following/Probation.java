@@ -46,7 +46,7 @@ public final class Probation {
     }
 
     /**
-     * @param hasSlowDisk whether its admission would hold up all writes for too long
+     * @param hasSlowDisk rule P10: whether its admission would hold up all writes for too long
      * @param diskAnswers whether its last fsync was quick enough
      */
     void check(@Nullable ViewRecord decided, boolean hasSlowDisk, boolean diskAnswers) {

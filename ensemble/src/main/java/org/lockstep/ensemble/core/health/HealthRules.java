@@ -17,7 +17,7 @@ public final class HealthRules {
         if (voter.heartbeatSilenceNanos > failureTimeoutNanos && !voter.winsOwnLink) {
             return Verdict.SILENT; // rule H2
         }
-        if (voter.deafNanos > failureTimeoutNanos && !voter.winsOwnLink) {
+        if (voter.cutLinkNanos > failureTimeoutNanos && !voter.winsOwnLink) {
             return Verdict.CUT_LINK; // rule H3
         }
         if (voter.holdsSlotNanos > slowTimeoutNanos) {

@@ -15,7 +15,7 @@ public final class Observation {
     public long heartbeatSilenceNanos;
 
     /** For how long it has reported that it does not hear the observing member. */
-    public long deafNanos;
+    public long cutLinkNanos;
 
     /** Whether other members reach it, and the observing member would be the one to leave if their link broke. */
     public boolean winsOwnLink;

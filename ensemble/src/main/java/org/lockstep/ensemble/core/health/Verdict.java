@@ -40,4 +40,14 @@ public enum Verdict {
     public @Nullable StandbyReason standbyReason() {
         return standbyReason;
     }
+
+    /** What a member adds to the reason in its log, to tell apart the rules that all report {@code busy}. */
+    public String logSuffix() {
+        return switch (this) {
+            case HUNG_DISK -> " (its disk hangs)";
+            case DEAF -> " (it is heard, but writes do not reach it)";
+            case HARMFUL -> " (its delays have added up)";
+            default -> "";
+        };
+    }
 }

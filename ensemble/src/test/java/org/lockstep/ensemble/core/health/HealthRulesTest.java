@@ -11,6 +11,7 @@ import java.util.function.ObjLongConsumer;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.LagOptions;
+import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.fsync.FsyncPolicy;
 
 /** The table of health rules in docs/internals/protocol.md, with the default timeouts. */
@@ -44,7 +45,7 @@ class HealthRulesTest {
     @Test
     void aMemberFailsAfterTheConfiguredTimeouts() {
         assertLimit(Verdict.SILENT, 1000, (voter, nanos) -> voter.heartbeatSilenceNanos = nanos);
-        assertLimit(Verdict.CUT_LINK, 1000, (voter, nanos) -> voter.deafNanos = nanos);
+        assertLimit(Verdict.CUT_LINK, 1000, (voter, nanos) -> voter.cutLinkNanos = nanos);
         assertLimit(Verdict.HOLDS_UP_LOG, 5000, (voter, nanos) -> voter.holdsSlotNanos = nanos);
         assertLimit(Verdict.NOT_SYNCING, 5000, (voter, nanos) -> voter.fsyncStallNanos = nanos);
         assertLimit(Verdict.NOT_APPLYING, 5000, (voter, nanos) -> voter.applyStallNanos = nanos);
@@ -62,7 +63,7 @@ class HealthRulesTest {
     void theWinnerOfABrokenLinkDoesNotFail() {
         assertEquals(Verdict.HEALTHY, judge(voter -> {
             voter.heartbeatSilenceNanos = 2000 * MILLI;
-            voter.deafNanos = 2000 * MILLI;
+            voter.cutLinkNanos = 2000 * MILLI;
             voter.winsOwnLink = true;
         }));
     }
@@ -83,6 +84,14 @@ class HealthRulesTest {
             voter.unansweredNanos = nanos;
             voter.slotWaitNanos = nanos;
         });
+    }
+
+    @Test
+    void theRulesThatReportBusyLogDifferentWords() {
+        List<Verdict> busy = List.of(Verdict.HUNG_DISK, Verdict.DEAF, Verdict.HARMFUL);
+
+        busy.forEach(verdict -> assertEquals(StandbyReason.BUSY, verdict.standbyReason()));
+        assertEquals(busy.size(), busy.stream().map(Verdict::logSuffix).distinct().count());
     }
 
     @Test
