@@ -54,7 +54,8 @@ class PlantedEditsTest {
 
         @Override
         public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-            List<Throwable> causes = Stream.iterate(result.getThrowable().orElse(null), Objects::nonNull, Throwable::getCause)
+            List<Throwable> causes = Stream.iterate(
+                            result.getThrowable().orElse(null), Objects::nonNull, Throwable::getCause)
                     .toList();
             String name = test.getUniqueId() + " " + test.getDisplayName();
             if (causes.stream().anyMatch(SourceEdit.EditsMatch.class::isInstance)) {

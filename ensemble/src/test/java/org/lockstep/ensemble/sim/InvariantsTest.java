@@ -1,12 +1,8 @@
 package org.lockstep.ensemble.sim;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import java.nio.file.Files;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.member.PlantedBug;
@@ -86,12 +82,5 @@ class InvariantsTest {
             case FEEDS_ARE_CONTIGUOUS, NEW_STREAM_PAUSES_FORWARDS, FORWARDED_BYTES_ADD_UP -> Burst.OBSERVERS;
             default -> Burst.VIEW_CHANGES;
         };
-    }
-
-    @Test
-    void everyEditMatchesTheSource() {
-        Stream.of(Check.values())
-                .flatMap(check -> check.edits.stream())
-                .forEach(edit -> assertDoesNotThrow(() -> edit.applyTo(Files.readString(edit.file()))));
     }
 }

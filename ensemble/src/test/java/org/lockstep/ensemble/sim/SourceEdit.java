@@ -30,7 +30,7 @@ public record SourceEdit(Path file, String original, String replacement) {
     /** Ends a test in a {@link #dryRun}, once its edits have matched. */
     public static final class EditsMatch extends RuntimeException {}
 
-    /** While {@code tests} run on this thread, {@link #compile} only matches the edits, and throws {@link EditsMatch}. */
+    /** Runs {@code tests} on this thread. {@link #compile} only matches the edits, and throws {@link EditsMatch}. */
     public static void dryRun(Runnable tests) {
         IS_DRY_RUN.set(true);
         try {

@@ -91,7 +91,8 @@ class HealthRulesTest {
         List<Verdict> busy = List.of(Verdict.HUNG_DISK, Verdict.DEAF, Verdict.HARMFUL);
 
         busy.forEach(verdict -> assertEquals(StandbyReason.BUSY, verdict.standbyReason()));
-        assertEquals(busy.size(), busy.stream().map(Verdict::logSuffix).distinct().count());
+        assertEquals(
+                busy.size(), busy.stream().map(Verdict::logSuffix).distinct().count());
     }
 
     @Test
