@@ -1,6 +1,5 @@
 package org.lockstep.ensemble.sim;
 
-
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
