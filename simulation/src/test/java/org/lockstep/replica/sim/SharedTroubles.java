@@ -282,7 +282,7 @@ final class SharedTroubles {
                 reached.add(victim.replica().status().applied());
             }
             // The simulated log returns few slots with each read, and a read follows each fsync.
-            require(reached.size() >= 8, "the standby does not catch up%n%s", simulation);
+            require(reached.size() >= 9, "the standby does not catch up%n%s", simulation);
         });
         pass(TROUBLE_NANOS);
     }
