@@ -180,7 +180,7 @@ public final class Electorate {
     }
 
     /** The newest decided view that is known, or null. */
-    ViewRecord decided() {
+    public ViewRecord decided() {
         return decided;
     }
 

@@ -117,12 +117,24 @@ public final class Feeder {
         if (record.rankOf(from) >= 0 || before != null && before.follower.equals(from) && before.stream >= request.stream()) {
             return;
         }
+        announceView(from);
         Follow follow = new Follow(from, request, context.running.now());
         followers.put(from.serverId(), follow);
         handover.open(from, request.stream());
         feed(follow);
         if (follow.sentUpTo.equals(request.from()) && !follow.reading && !follow.broken) {
             keepUp(follow);
+        }
+    }
+
+    /**
+     * A feed leaves out the slots that a later view has dropped. The follower must know that view first, or its disk would not show
+     * that it may have skipped one. The earlier announcement can have been lost with a connection.
+     */
+    private void announceView(MemberId follower) {
+        ViewRecord decided = context.electorate.decided();
+        if (!context.histories.isShared(follower.serverId(), decided.viewId())) {
+            context.out.send(follower.serverId(), new Message.Decided(decided));
         }
     }
 
