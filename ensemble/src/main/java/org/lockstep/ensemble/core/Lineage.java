@@ -48,15 +48,15 @@ public record Lineage(List<History> histories) {
         }
 
         /** A restored log can have slots that an earlier view dropped, and that a state has therefore skipped. */
-        boolean revivesSlotsSkippedBy(AppliedSlots state, long knownViewId) {
+        boolean revivesSlotsSkippedBy(AppliedSlots state, long knownViewId, boolean followsRestore) {
             boolean hasEndedEarlier =
                     state.endsView() && state.viewId() == after.viewId() && knownViewId > state.viewId();
             if (loss != Loss.RESTORE || trim == null) {
                 return false;
             }
-            // A restore that follows the next view has applied that view's trim.
+            // A restore that follows the next view has applied that view's trim, unless that was a restore too.
             boolean isInDoubt = state.viewId() == after.viewId()
-                    && firstViewId > state.viewId() + 2
+                    && firstViewId > state.viewId() + (followsRestore ? 1 : 2)
                     && state.mayHaveSkippedSlotOf(trim);
             return isInDoubt
                     || !state.last().equals(new AppliedSlots(state.viewId(), trim, true).last()) && hasEndedEarlier;
@@ -88,6 +88,11 @@ public record Lineage(List<History> histories) {
         return remembers(viewId) && other.remembers(viewId) && !Objects.equals(at(viewId), other.at(viewId));
     }
 
+    private boolean isRestore(long viewId) {
+        History history = at(viewId);
+        return history != null && history.firstViewId() == viewId && history.loss() == Loss.RESTORE;
+    }
+
     boolean remembers(long viewId) {
         return histories.size() < HISTORIES_MAX || at(viewId) != null;
     }
@@ -101,7 +106,8 @@ public record Lineage(List<History> histories) {
         for (History history : histories) {
             long first = history.firstViewId();
             boolean isInRange = first > Math.max(afterViewId, stable.viewId()) && first <= upToViewId;
-            boolean differs = !history.keeps(stable) || history.revivesSlotsSkippedBy(stable, afterViewId);
+            boolean differs =
+                    !history.keeps(stable) || history.revivesSlotsSkippedBy(stable, afterViewId, isRestore(first - 1));
             if (isInRange && history.loss() != Loss.UNSYNCED && differs) {
                 return true;
             }

@@ -100,6 +100,16 @@ class LineageTest {
     }
 
     @Test
+    void aStateIsInDoubtUnlessTheRestoreKnewTheNextTrim() {
+        AppliedSlots state = new AppliedSlots(4, Trim.of(10), false, true);
+        History restore = new History(6, 8, new Position(4, 10, 0), Loss.RESTORE, Trim.of(10, 3));
+        assertFalse(Lineage.NONE.with(restore).drops(state, 5, 6), "it has applied the trim of view 5");
+
+        History earlierRestore = new History(5, 7, new Position(4, 10, 0), Loss.RESTORE, Trim.of(10, -1));
+        assertTrue(Lineage.NONE.with(earlierRestore).with(restore).drops(state, 5, 6));
+    }
+
+    @Test
     void aRestoreDropsTheViewsThatItSkips() {
         Lineage lineage = Lineage.NONE.with(new History(9, 7, new Position(4, 10, 1), Loss.RESTORE));
         assertTrue(lineage.drops(AppliedSlots.at(new Position(6, 0, 0)), 6, 9));

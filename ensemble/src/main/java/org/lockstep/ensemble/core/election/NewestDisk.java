@@ -50,10 +50,11 @@ final class NewestDisk {
 
     /**
      * The servers whose states may have skipped a slot of that base. Only the view after the base's says which slots it
-     * dropped.
+     * dropped. If that was a restore too, its trim is not applied, because the disks may now have more.
      */
     static List<Integer> inDoubtAbout(Base base, List<Candidate> voters, ViewRecord last) {
-        if (base.origin() == ViewRecord.Origin.RESTART_CUT || last.viewId() <= base.viewId() + 1) {
+        boolean hasAppliedTrim = last.viewId() == base.viewId() + 1 && !last.isRestore();
+        if (base.origin() == ViewRecord.Origin.RESTART_CUT || last.viewId() == base.viewId() || hasAppliedTrim) {
             return List.of();
         }
         return voters.stream()
