@@ -18,6 +18,7 @@ import org.lockstep.node.host.StoredState;
 import org.lockstep.node.membership.StandaloneGrowth;
 import org.lockstep.replica.apply.DeadlyRequests;
 import org.lockstep.replica.catchup.LogFit;
+import org.lockstep.replica.catchup.StableSlots;
 import org.lockstep.replica.digest.StateDiffersException;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.disk.Positions;
@@ -96,6 +97,7 @@ final class DiskRepair {
         if (deadly.hasChanged()) {
             log.putRecord(DeadlyRequests.RECORD, deadly.encode());
         }
+        StableSlots.recordCopyWithoutSkips(log, applied);
         return new OpenDisk(storage, log, stored, state, fit(log, slots), lostWrites, deadly, formerId);
     }
 

@@ -11,13 +11,17 @@ import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.replica.disk.Positions;
 
 /** Finds the stable slots that a starting server has in its log, after those of its checkpoint. */
 @NullMarked
 public final class StableSlots {
     private static final int PART_BYTES = 1 << 20;
+    /** The position up to which the copy of the log was fed before its view had ended. */
+    private static final String RECORD = "copy-without-skips";
 
     private StableSlots() {}
 
@@ -26,15 +30,40 @@ public final class StableSlots {
         return new Input.Found(withCopy(log, state), upTo(log, state.position(), lastApplied));
     }
 
+    /**
+     * Records that the copy has skipped no slot, while the stored view still proves that. A restore teaches this server
+     * later views without feeding it, so its next start could not tell.
+     */
+    public static void recordCopyWithoutSkips(MemberLog log, Position state) {
+        boolean isUsed = ViewRecord.levelOf(log.recovered().decided()) >= SharedSettings.LEVEL_APPLIED_SLOTS;
+        if (isUsed && isCopyAhead(log, state) && !knowsLaterView(log) && !isRecorded(log)) {
+            log.putRecord(RECORD, Positions.toMark(log.copiedUpTo()));
+        }
+    }
+
     private static AppliedSlots withCopy(MemberLog log, AppliedSlots state) {
-        if (!LogFit.hasFollowed(log, state.position()) || log.copiedUpTo().compareTo(state.position()) <= 0) {
+        if (!isCopyAhead(log, state.position())) {
             return state;
         }
         Position end = log.copiedUpTo();
         AppliedSlots copied =
                 read(state.position(), end, after -> log.readCopy(after, end.viewId(), cutAt(end), PART_BYTES));
+        return state.union(copied.withMayHaveSkipped(knowsLaterView(log) && !isRecorded(log)));
+    }
+
+    private static boolean isCopyAhead(MemberLog log, Position state) {
+        return LogFit.hasFollowed(log, state) && log.copiedUpTo().compareTo(state) > 0;
+    }
+
+    private static boolean knowsLaterView(MemberLog log) {
         ViewRecord decided = log.recovered().decided();
-        return state.union(copied.withMayHaveSkipped(decided != null && decided.viewId() > end.viewId()));
+        return decided != null && decided.viewId() > log.copiedUpTo().viewId();
+    }
+
+    private static boolean isRecorded(MemberLog log) {
+        Position recorded = Positions.ofMark(log.record(RECORD));
+        Position end = log.copiedUpTo();
+        return recorded.viewId() == end.viewId() && recorded.compareTo(end) >= 0;
     }
 
     /**
