@@ -1,5 +1,7 @@
 package org.lockstep.replica.sim;
 
+import java.util.Arrays;
+import java.util.List;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.StandbyReason;
@@ -81,6 +83,11 @@ final class Machine {
 
     LogDisk disk() {
         return directory.disk();
+    }
+
+    /** Changes with each promise, install, staged or copied part, and checkpoint. */
+    List<Object> describeDisk() {
+        return Arrays.asList(disk().acceptor, disk().installed, disk().copy.bytes(), stored().writes());
     }
 
     /** The log has installed {@code view}. */

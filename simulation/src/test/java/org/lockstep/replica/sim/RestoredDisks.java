@@ -77,8 +77,11 @@ final class RestoredDisks {
             boolean isLate = random.nextInt(4) < (machines.indexOf(machine) < restored ? 1 : 3);
             world.after(random.nextLong(isLate ? 5 * SECOND : 200 * MILLI), machine::start);
         }
+        if (random.nextInt(3) == 0) {
+            interrupt();
+        }
         require(
-                world.runTo(() -> machines.stream().allMatch(Machine::isUp) && simulation.isWhole(), 30 * SECOND),
+                world.runTo(simulation::doAllServe, 30 * SECOND),
                 "the restored ensemble does not serve%n%s",
                 simulation);
         // What the restore has left on the disks must survive a restart too.
@@ -86,6 +89,20 @@ final class RestoredDisks {
         machines.forEach(Machine::start);
         simulation.finish();
         return null;
+    }
+
+    /** Some servers are killed while the restore is under way, and start again at once. */
+    private void interrupt() {
+        for (int kills = 1 + random.nextInt(4); kills > 0; kills--) {
+            Machine victim = machines.get(random.nextInt(machines.size()));
+            world.runTo(victim::isUp, 5 * SECOND);
+            for (int changes = random.nextInt(6); changes > 0; changes--) {
+                List<Object> before = victim.describeDisk();
+                world.runTo(() -> !victim.describeDisk().equals(before), SECOND);
+            }
+            victim.kill(false);
+            victim.start();
+        }
     }
 
     /** Some time passes, perhaps with a restart, so that the next copy can fall into a view change or a catch-up. */

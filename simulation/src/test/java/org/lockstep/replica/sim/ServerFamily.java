@@ -18,6 +18,7 @@ public enum ServerFamily {
     LASTING_FAULTS(0),
     RESTORED_DISKS(0),
     HOLED_LOGS(0),
+    SKIPPED_SLOTS(0),
     SHARED_TROUBLES(0);
 
     public static final long MAX_NUMBER = 9_999_999;
@@ -41,6 +42,10 @@ public enum ServerFamily {
             case HOLED_LOGS -> {
                 HoledLogs.Scenario[] scenarios = HoledLogs.Scenario.values();
                 HoledLogs.run(scenarios[(int) (number / 10 % scenarios.length)], number, trace);
+            }
+            case SKIPPED_SLOTS -> {
+                SkippedSlots.Scenario[] scenarios = SkippedSlots.Scenario.values();
+                SkippedSlots.run(scenarios[(int) (number / 2 % scenarios.length)], number, trace);
             }
             case COLD_CACHE -> {
                 ServerFamily[] bases = {SERVERS, STANDBY, MEMBERSHIP, KEEPER};

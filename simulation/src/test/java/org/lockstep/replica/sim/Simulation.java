@@ -371,6 +371,13 @@ final class Simulation {
         return true;
     }
 
+    /** As {@link #isWhole}, but a voter that has crashed repeatedly may still be a standby. */
+    boolean doAllServe() {
+        List<Machine> all = counted();
+        return all.stream().allMatch(machine -> machine.frontend() != null && machine.frontend().isServing())
+                && (isWhole() || all.stream().anyMatch(Machine::hasRelapsed));
+    }
+
     private boolean allAnswered(long[] before) {
         for (int i = 0; i < before.length; i++) {
             if (clients.get(i).isActive() && clients.get(i).answered() == before[i]) {
