@@ -147,7 +147,7 @@ final class Simulation {
             runUntil(now + 50 * SimConfig.MILLI);
         }
         awaitRelapsedVoters();
-        if (asksForRecovery()) {
+        if (asksForRecovery() || isSplitEvenly()) {
             return result();
         }
         if (!hasOneView() && !lacksOnlySlowDisks()) {
@@ -175,6 +175,12 @@ final class Simulation {
     /** Whether the voters wait for an operator, because a restored state may have skipped a slot of the newest log. */
     boolean asksForRecovery() {
         return IntStream.rangeClosed(1, config.members()).anyMatch(id -> nodes[id].cause().contains("fits the newest log"));
+    }
+
+    /** Restored disks have left two histories. Neither has a majority, so only an operator can choose. */
+    private boolean isSplitEvenly() {
+        return checker.lastDecided() != null && checker.lastDecided().voters().stream()
+                .allMatch(voter -> !nodes[voter.serverId()].serves() && nodes[voter.serverId()].cause().contains("from another history"));
     }
 
     /** A voter whose disk is always slow may hold up writes whenever it returns, and then rightly stays a standby. */
