@@ -22,6 +22,9 @@ final class Simulation {
     /** So much longer it may take until a server that was put out again and again is trusted. */
     private static final long TRUST_NANOS = 8 * SimConfig.SECOND;
 
+    /** Rule P1: the longest penalty that a voter sets itself. The members may know of fewer strikes. */
+    private static final long PENALTY_NANOS = 128 * SimConfig.FAILURE_TIMEOUT_NANOS;
+
     /** The longest that a voter stays on standby after a relapse. */
     private static final long RELAPSE_NANOS = 512 * SimConfig.FAILURE_TIMEOUT_NANOS;
 
@@ -147,6 +150,7 @@ final class Simulation {
             runUntil(now + 50 * SimConfig.MILLI);
         }
         awaitRelapsedVoters();
+        awaitPenalties();
         if (asksForRecovery() || isSplitEvenly()) {
             return result();
         }
@@ -193,6 +197,13 @@ final class Simulation {
     Result result() {
         return new Result(hash, checker.acknowledgements(), checker.views(), checker.restarts(), checker.cuts(),
                 nodes[1].applied().count, sequence);
+    }
+
+    private void awaitPenalties() {
+        while (now < config.calmNanos() + PENALTY_NANOS + TRUST_NANOS && !hasOneView()
+                && working().stream().allMatch(id -> nodes[id].serves())) {
+            runUntil(now + SimConfig.SECOND);
+        }
     }
 
     /** Their wait is longer than the rest of the run, so in most seeds an operator ends it with a planned restart. */

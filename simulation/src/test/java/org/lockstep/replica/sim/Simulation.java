@@ -324,7 +324,7 @@ final class Simulation {
 
     /** The first view needs all. Under a non-durable policy, a running server with a hung disk may have the only copy of the last writes. */
     private boolean needsVictim() {
-        if (config.losesDisks() && !hasAllDisks) {
+        if ((config.losesDisks() || config.bootstrapExpect() < config.voters()) && !hasAllDisks) {
             return true; // the others would have no majority of the disks
         }
         return switch (config.lasting()) {
