@@ -324,7 +324,7 @@ final class Simulation {
 
     /** The first view needs all. Under a non-durable policy, a running server with a hung disk may have the only copy of the last writes. */
     private boolean needsVictim() {
-        if (config.losesDisks() && !hasAllDisks) {
+        if ((config.losesDisks() || config.bootstrapExpect() < config.voters()) && !hasAllDisks) {
             return true; // the others would have no majority of the disks
         }
         return switch (config.lasting()) {
@@ -369,6 +369,13 @@ final class Simulation {
             }
         }
         return true;
+    }
+
+    /** As {@link #isWhole}, but a voter that has crashed repeatedly may still be a standby. */
+    boolean doAllServe() {
+        List<Machine> all = counted();
+        return all.stream().allMatch(machine -> machine.frontend() != null && machine.frontend().isServing())
+                && (isWhole() || all.stream().anyMatch(Machine::hasRelapsed));
     }
 
     private boolean allAnswered(long[] before) {

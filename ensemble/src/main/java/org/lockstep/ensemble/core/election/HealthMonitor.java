@@ -30,7 +30,7 @@ public final class HealthMonitor {
     private static final class Member {
         final Observation observation = new Observation();
         final StallTimer heartbeat;
-        final StallTimer deafness;
+        final StallTimer cutLink;
         final StallTimer applying;
         final StallTimer syncing;
         long applyTarget = Order.NONE;
@@ -39,7 +39,7 @@ public final class HealthMonitor {
         Member(Context context) {
             observation.isMember = true;
             heartbeat = new StallTimer(context.running::now).restart();
-            deafness = new StallTimer(context.running::now).restart();
+            cutLink = new StallTimer(context.running::now).restart();
             applying = new StallTimer(context.running::now).restart();
             syncing = new StallTimer(context.running::now).restart();
         }
@@ -100,15 +100,17 @@ public final class HealthMonitor {
         context.diskPace.waiting(view.fsyncWaitNanos());
         nextSlot.tick();
         watchHeartbeats();
-        // After a blip, links return one by one. A member that was cut off itself must not blame the last one at once.
-        cutOffAt = context.peers.hearsMajority() ? cutOffAt : context.running.now();
+        // In a blip, links fall silent and return one by one. That is no reason to blame the first or the last.
+        if (!context.peers.hasHeardMajorityWithin(context.options.failureTimeoutNanos() / 2)) {
+            cutOffAt = context.running.now();
+        }
         long connectedNanos = context.diskPace.isViewChangeCostly() ? context.running.now() - cutOffAt : Long.MAX_VALUE;
         for (int rank = 0; rank < members.length; rank++) {
             if (rank != view.me()) {
                 Observation seen = member(rank);
                 seen.hasExited = hasExited(rank) || isReplaced(rank);
                 seen.heartbeatSilenceNanos = Math.min(heartbeatSilenceNanos(rank), connectedNanos);
-                seen.deafNanos = Math.min(deafNanos(rank), connectedNanos);
+                seen.cutLinkNanos = Math.min(cutLinkNanos(rank), connectedNanos);
                 seen.winsOwnLink = links.winsAgainstThis(rank);
                 seen.holdsSlotNanos = nextSlot.heldUpNanos(rank);
                 seen.fsyncStallNanos = fsyncStallNanos(rank);
@@ -139,11 +141,11 @@ public final class HealthMonitor {
         view.noteSilent(silent);
     }
 
-    private long deafNanos(int rank) {
+    private long cutLinkNanos(int rank) {
         if (view.table().hears(rank, view.me())) {
-            members[rank].deafness.restart();
+            members[rank].cutLink.restart();
         }
-        return members[rank].deafness.nanos();
+        return members[rank].cutLink.nanos();
     }
 
     private boolean isReplaced(int rank) {
