@@ -29,8 +29,8 @@ class AvailabilityTest {
         BLANK_DISK_HAS_NO_VOTE(
                 Mode.BLANK_MAJORITY,
                 CORE + "/context/Peers",
-                ") && electorate.counts(peer.member) ? 1 : 0",
-                ") && electorate.counts(peer.serverId) ? 1 : 0",
+                "nanos && electorate.counts(peer.member) ? 1 : 0",
+                "nanos && electorate.counts(peer.serverId) ? 1 : 0",
                 "serves without a majority"),
         PINGS_NEED_A_LEASE(
                 Mode.ISOLATED_MEMBER,
