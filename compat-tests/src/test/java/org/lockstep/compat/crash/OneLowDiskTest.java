@@ -10,6 +10,7 @@ import static org.lockstep.compat.crash.SmallDiskServers.VALUE;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
@@ -49,12 +52,15 @@ class OneLowDiskTest {
     private static final int DISK_MEGABYTES = 300;
     private static final int VALUES_PER_MEGABYTE = 10;
     private static final int GROWTH_MEGABYTES = 120;
+    private static final int QUEUE_MEGABYTES = 160;
+    private static final int LOG_OVERHEAD_MEGABYTES = 8;
     private static final int KEPT_MEGABYTES = 25;
     private static final int LOW_MEGABYTES = 50;
     private static final int EXHAUSTED_MEGABYTES = 14;
     private static final int FULL_MEGABYTES = 3;
     private static final long MORE_THAN_ANY_DISK = 1L << 50;
     private static final int TIMEOUT_MILLIS = 120_000;
+    private static final String LACKS = "it lacks about";
     private static final String STOPPED = "its disk is too full";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -132,6 +138,52 @@ class OneLowDiskTest {
         freeSpace();
         Await.until(sick, sick::isServing);
         assertHasAllZnodes();
+    }
+
+    @Test
+    void aRestartThatNeedsAVoterSucceedsIfTheQueueThatItHasMissedFitsInItsLog() throws Exception {
+        restartAfterQueue(QUEUE_MEGABYTES + LOW_MEGABYTES);
+
+        Await.until(sick, () -> sick.log().contains(LACKS) || sick.isServing());
+        assertFalse(sick.log().contains(LACKS), sick::logTail);
+        Await.view(first, "1,3");
+        deleteOne();
+        assertHasAllZnodes();
+    }
+
+    @Test
+    @Tag("release")
+    void otherwiseThatVoterSaysHowMuchItLacks() throws Exception {
+        restartAfterQueue(QUEUE_MEGABYTES / 2);
+        Await.logged(sick, LACKS);
+        Matcher message = Pattern.compile(LACKS + " (\\d+) MB").matcher(sick.log());
+        assertTrue(message.find());
+        long lackedMegabytes = Long.parseLong(message.group(1));
+        assertTrue(lackedMegabytes < QUEUE_MEGABYTES / 2, sick::logTail);
+
+        try (RandomAccessFile foreign = new RandomAccessFile(foreignFiles.get(0).toFile(), "rw")) {
+            foreign.setLength(foreign.length() - (lackedMegabytes + LOG_OVERHEAD_MEGABYTES << 20));
+        }
+        Await.view(first, "1,3");
+        deleteOne();
+        assertHasAllZnodes();
+    }
+
+    /** The third server is down while items pass through a queue. Then only it and the first one start again. */
+    private void restartAfterQueue(int freeMegabytes) throws Exception {
+        start(0, options -> {});
+        sick.stop();
+        leaveFree(freeMegabytes);
+        Op add = Op.create("/item", VALUE, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
+        for (long bytes = 0; bytes < (long) QUEUE_MEGABYTES << 20; bytes += VALUES_PER_MEGABYTE * VALUE.length) {
+            client.multi(client.multi(Collections.nCopies(VALUES_PER_MEGABYTE, add)).stream()
+                    .map(result -> Op.delete(((OpResult.CreateResult) result).getPath(), -1))
+                    .toList());
+        }
+        ensemble.server(1).kill();
+        first.kill();
+        first.launch();
+        sick.launch();
     }
 
     @Test

@@ -3,6 +3,9 @@ package org.lockstep.replica.sim;
 import static org.lockstep.replica.sim.World.MILLI;
 import static org.lockstep.replica.sim.World.SECOND;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.stream.IntStream;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
@@ -17,14 +20,18 @@ final class LeakingClient {
 
     private static final int XID = ClientLine.ADD_WATCH_XID;
     private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int PERSISTENT_SEQUENTIAL = 2;
+    private static final int QUEUE_LENGTH = 4;
     private static final int EPHEMERAL_SEQUENTIAL = 3;
     private static final int UNANSWERED = Integer.MIN_VALUE;
     private static final long PAUSE_NANOS = 20 * MILLI;
 
     private final Simulation simulation;
     private final World world;
+    private final Queue<String> items = new ArrayDeque<>();
     private Line line;
     private int count;
+    private int jobs;
     private int firstServerId = 1;
 
     LeakingClient(Simulation simulation) {
@@ -48,13 +55,11 @@ final class LeakingClient {
 
     /** Creates an empty znode, and then sets its data. */
     boolean createAndFill() {
-        return create(0) && set(count - 1);
+        return create(0) && set(leakPath(count - 1));
     }
 
     private boolean create(int bytes) {
-        JuteWriter create = request(OpCode.CREATE, count).writeBuffer(new byte[bytes]);
-        create.writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone");
-        int error = call(create.writeInt(0));
+        int error = create(leakPath(count), bytes, 0);
         boolean exists = error == ErrorCode.OK || error == ErrorCode.NODE_EXISTS;
         count += exists ? 1 : 0;
         return exists;
@@ -62,15 +67,33 @@ final class LeakingClient {
 
     /** Creates an ephemeral without data. */
     boolean register() {
-        JuteWriter create = ClientLine.request(XID, OpCode.CREATE).writeString("/instance");
-        create.writeBuffer(new byte[0]);
-        create.writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone");
-        return call(create.writeInt(EPHEMERAL_SEQUENTIAL)) == ErrorCode.OK;
+        return create("/instance", 0, EPHEMERAL_SEQUENTIAL) == ErrorCode.OK;
+    }
+
+    /** Adds an item to a queue, and deletes the oldest if there are more than a few. */
+    boolean passThroughQueue() {
+        boolean isAdded = create("/item", VALUE_BYTES, PERSISTENT_SEQUENTIAL) == ErrorCode.OK;
+        if (isAdded) {
+            items.add(line.createdPath);
+        }
+        if (items.size() > QUEUE_LENGTH) {
+            int error = delete(items.peek());
+            if (error == ErrorCode.OK || error == ErrorCode.NO_NODE) {
+                items.remove();
+            }
+        }
+        return isAdded;
+    }
+
+    /** Creates a znode, fills it and deletes it. */
+    boolean useAndDelete() {
+        String path = "/job" + jobs++;
+        return create(path, 0, 0) == ErrorCode.OK && set(path) && delete(path) == ErrorCode.OK;
     }
 
     /** Adds to the log, but not to the state. */
     boolean overwrite() {
-        return set(0);
+        return set(leakPath(0));
     }
 
     boolean overwriteInMulti() {
@@ -80,20 +103,34 @@ final class LeakingClient {
         return call(multi.writeInt(-1).writeBoolean(true).writeInt(-1)) == ErrorCode.OK;
     }
 
-    private boolean set(int number) {
-        JuteWriter setData = request(OpCode.SET_DATA, number).writeBuffer(new byte[VALUE_BYTES]);
+    private boolean set(String path) {
+        JuteWriter setData = request(OpCode.SET_DATA, path).writeBuffer(new byte[VALUE_BYTES]);
         return call(setData.writeInt(-1)) == ErrorCode.OK;
     }
 
     boolean delete() {
-        int error = call(request(OpCode.DELETE, count - 1).writeInt(-1));
+        int error = delete(leakPath(count - 1));
         boolean isGone = count > 0 && (error == ErrorCode.OK || error == ErrorCode.NO_NODE);
         count -= isGone ? 1 : 0;
         return isGone;
     }
 
-    private static JuteWriter request(int opcode, int number) {
-        return ClientLine.request(XID, opcode).writeString("/leak" + number);
+    private int create(String path, int bytes, int flags) {
+        JuteWriter create = request(OpCode.CREATE, path).writeBuffer(new byte[bytes]);
+        create.writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone");
+        return call(create.writeInt(flags));
+    }
+
+    private int delete(String path) {
+        return call(request(OpCode.DELETE, path).writeInt(-1));
+    }
+
+    private static String leakPath(int number) {
+        return "/leak" + number;
+    }
+
+    private static JuteWriter request(int opcode, String path) {
+        return ClientLine.request(XID, opcode).writeString(path);
     }
 
     private int call(JuteWriter request) {
@@ -112,6 +149,8 @@ final class LeakingClient {
 
     private final class Line extends ClientLine {
         private int error;
+        private boolean isCreate;
+        private String createdPath;
 
         Line(SimFrontend frontend) {
             super(world);
@@ -121,6 +160,7 @@ final class LeakingClient {
 
         int call(JuteWriter request) {
             error = UNANSWERED;
+            isCreate = ByteBuffer.wrap(request.array()).getInt(Integer.BYTES) == OpCode.CREATE;
             if (world.runTo(() -> isWelcome || dropsInput, SECOND) && !dropsInput) {
                 send(request);
                 world.runTo(() -> error != UNANSWERED || dropsInput, SECOND);
@@ -137,6 +177,7 @@ final class LeakingClient {
                 frame.readInt();
                 frame.readLong();
                 error = frame.readInt();
+                createdPath = isCreate && error == ErrorCode.OK ? frame.readString() : null;
             }
             isWelcome = true;
         }

@@ -26,7 +26,7 @@ class SickServerSimulationTest {
         ONE_LOW_DISK_BINDS_ALL(
                 Kind.LOW_DISK, "a bystander's write fails", edit(RULES, "return isReplaceable ||", "return")),
         A_LOW_SERVER_IS_NEVER_NEEDED(
-                SecondFault.HUNG_DISK, "no write completes", edit(RULES, "!= View.WORKS", "== null")),
+                SecondFault.HUNG_DISK, "no write completes", edit(RULES, "view == View.WORKS", "true")),
         THE_LIMIT_IS_NOT_LIFTED(
                 SecondFault.CRASH,
                 "growth stays refused",

@@ -48,7 +48,7 @@ final class UnequalDisks {
         /** The full server is needed, and has missed many ephemerals, which take little space. */
         NEEDED_AFTER_EPHEMERALS(UnequalDisks::needAfterEphemerals),
         /** The small server was down, and a restart needs it. The overwrites that it has missed fit, but not twice. */
-        NEEDED_AFTER_OVERWRITES(UnequalDisks::needAfterOverwrites),
+        NEEDED_AFTER_OVERWRITES(run -> run.needAfter(run.leak::overwrite)),
         /** The same, but its first attempt has stored half of them before it gives up. */
         NEEDED_AFTER_MANY_OVERWRITES(UnequalDisks::needAfterManyOverwrites),
         /** The same, and it restarts after that attempt. */
@@ -65,10 +65,24 @@ final class UnequalDisks {
         NEEDED_WITH_A_SMALL_LOG_DISK(UnequalDisks::needWithSmallLogDisk),
         /** The same, but the small disk holds only its state. */
         NEEDED_WITH_A_SMALL_STATE_DISK(UnequalDisks::needWithSmallStateDisk),
+        /** The same after overwrites that are larger than that disk. */
+        NEEDED_WITH_A_SMALL_STATE_DISK_AFTER_OVERWRITES(UnequalDisks::needWithSmallStateDiskAfterOverwrites),
         /** The same, but its state and its log have a small disk each. */
         NEEDED_WITH_TWO_SMALL_DISKS(UnequalDisks::needWithTwoSmallDisks),
         /** The same after a leak that fits only with its reserve file, which must not grow back too early. */
         NEEDED_AFTER_A_LEAK_THAT_JUST_FITS(UnequalDisks::needAfterLeakThatJustFits),
+        /** The same after a leak that would fit on two disks, but its state and its log share a pool. */
+        NEEDED_WITH_TWO_DATASETS(UnequalDisks::needWithTwoDatasets),
+        /** The same after a queue, whose items fit in its log, and never pile up in its state. */
+        NEEDED_AFTER_A_QUEUE(run -> run.needAfter(run.leak::passThroughQueue)),
+        /** The same for znodes that have names of their own, and are filled before they are deleted. */
+        NEEDED_AFTER_SHORT_LIVED_ZNODES(run -> run.needAfter(run.leak::useAndDelete)),
+        /** The same after a queue that fits only with its reserve file. */
+        NEEDED_AFTER_A_QUEUE_THAT_JUST_FITS(UnequalDisks::needAfterQueueThatJustFits),
+        /** The same after a queue that is twice as large as its disk. */
+        NEEDED_AFTER_A_LONG_QUEUE(UnequalDisks::needAfterLongQueue),
+        /** The small server was down during a queue's work, and a running view needs it. */
+        NEEDED_FOR_THE_VIEW_AFTER_A_QUEUE(UnequalDisks::needForViewAfterQueue),
         /** The leak is deleted bit by bit, and resumes just when the full server has deleted its own state. */
         LEAK_IS_DELETED(run -> {
             run.outgrow(BACKLOG_BYTES);
@@ -222,8 +236,8 @@ final class UnequalDisks {
         requireWrites();
     }
 
-    private void needAfterOverwrites() {
-        missAndRestart(leak::overwrite);
+    private void needAfter(BooleanSupplier write) {
+        missAndRestart(write);
         requireWrites();
     }
 
@@ -300,6 +314,13 @@ final class UnequalDisks {
         requireWrites();
     }
 
+    private void needWithSmallStateDiskAfterOverwrites() {
+        small.volume().moveLogAway();
+        small.volume().leaveFree(RESERVE_BYTES + MEBIBYTE);
+        missWhile(() -> write(leak::overwrite, 2 * BACKLOG_BYTES));
+        requireWrites();
+    }
+
     private void needWithTwoSmallDisks() {
         small.volume().moveLogAway(BACKLOG_BYTES + RESERVE_BYTES + MEBIBYTE);
         small.volume().leaveFree(BACKLOG_BYTES + RESERVE_BYTES + MEBIBYTE);
@@ -312,6 +333,34 @@ final class UnequalDisks {
         small.volume().leaveFree(2 * BACKLOG_BYTES);
         missAndRestart(leak::create);
         require(world.runTo(small::isHealthy, 10 * SECOND), "the needed server stays out%n%s", simulation);
+    }
+
+    private void needWithTwoDatasets() {
+        small.volume().moveLogToAnotherDataset();
+        needAfterLeak();
+    }
+
+    private void needAfterQueueThatJustFits() {
+        small.volume().leaveFree(BACKLOG_BYTES - MEBIBYTE);
+        needAfter(leak::passThroughQueue);
+    }
+
+    private void needAfterLongQueue() {
+        missWhile(() -> write(leak::passThroughQueue, 2 * SMALL_BYTES));
+        pass(15 * SECOND);
+        require(hasStopped(), "the full server does not say so%n%s", simulation);
+        require(!small.volume().hasReleasedReserveFile(), "it spends its reserve file in vain");
+        small.volume().leaveFree(2 * SMALL_BYTES + MEBIBYTE - small.volume().logFileBytes());
+        requireWrites();
+    }
+
+    private void needForViewAfterQueue() {
+        pass(2 * SECOND);
+        small.kill(false);
+        write(leak::passThroughQueue, BACKLOG_BYTES);
+        others.get(0).kill(false);
+        small.start();
+        requireWrites();
     }
 
     private void registerEphemerals() {
@@ -347,7 +396,8 @@ final class UnequalDisks {
     }
 
     private void runRandomly() {
-        List<BooleanSupplier> writes = List.of(leak::create, leak::create, leak::overwrite, leak::delete);
+        List<BooleanSupplier> writes = List.of(
+                leak::create, leak::create, leak::overwrite, leak::delete, leak::passThroughQueue, leak::useAndDelete);
         for (int phase = 0; phase < RANDOM_PHASES; phase++) {
             BooleanSupplier write = writes.get(phase < 2 ? 0 : world.random().nextInt(writes.size()));
             for (long end = world.now() + world.random().nextLong(4 * SECOND); world.now() < end; ) {
@@ -378,7 +428,7 @@ final class UnequalDisks {
     }
 
     private void write(BooleanSupplier write, long bytes) {
-        long deadline = world.now() + 30 * SECOND;
+        long deadline = world.now() + 60 * SECOND;
         for (long done = 0; done < bytes; done += write.getAsBoolean() ? LeakingClient.VALUE_BYTES : 0) {
             require(world.now() < deadline, "writes fail%n%s", simulation);
         }

@@ -20,57 +20,68 @@ class UnequalDisksTest {
     private static final String POLICY = "replica/space/LowDiskPolicy";
     private static final String RULES = "replica/space/LowDiskRules";
     private static final String HEADROOM = "replica/space/Headroom";
+    private static final String SPACE = "replica/space/FreeSpace";
+    private static final String BASE_SIZE = "replica/space/BaseSize";
     private static final String BEGINS = "begins to store what cannot fit";
     private static final String EXITS = "fills its disk";
     private static final String DELETES = "has deleted its state for a copy that does not fit";
 
     enum Fault {
         SIZES_ARE_IGNORED(Scenario.OWN_RESTART, BEGINS, edit(RULES, "checksGrowth ?", "false ?")),
-        A_START_FORGETS_THE_RESERVE_FILE(
-                Scenario.OWN_RESTART, BEGINS, edit("replica/space/FreeSpace", " - releasedBytes <", " <")),
+        A_START_FORGETS_THE_RESERVE_FILE(Scenario.OWN_RESTART, BEGINS, edit(SPACE, " - releasedBytes <", " <")),
         EVERY_RESTART_IS_JOINED(
                 Scenario.MEMBERS_RESTART,
                 BEGINS,
-                Stream.of(
-                                edit(RULES, "neededBytes == 0", "true"),
-                                edit(HEADROOM, "admits = bytes == 0", "admits = true"))
+                Stream.of(edit(RULES, "neededBytes == 0", "true"), edit(HEADROOM, "size.bytes() > 0", "false"))
                         .flatMap(List::stream)
                         .toList()),
         THE_RESERVE_FILE_IS_ALWAYS_RELEASED(
                 Scenario.MEMBERS_RESTART,
                 "releases its reserve file for data that cannot fit",
-                edit(RULES, "writesWait && fileSuffices", "writesWait")),
+                edit(RULES, " && fileSuffices", "")),
         THE_RESERVE_FILE_IS_NEVER_RELEASED(
                 Scenario.NEEDED_AND_ABLE, "no write completes", edit(RULES, "<= space.releasableBytes()", "<= 0")),
         A_NEW_PROCESS_IS_NOT_TOLD(Scenario.RESTART_BESIDE_A_LOW_MEMBER, EXITS, edit(POLICY, "|| hearsNewProcess", "")),
-        ANY_BASE_IS_STORED(
-                Scenario.NEEDED_FOR_A_RESTART, EXITS, edit(HEADROOM, "admits = bytes == 0", "admits = true")),
+        ANY_BASE_IS_STORED(Scenario.NEEDED_FOR_A_RESTART, EXITS, edit(HEADROOM, "size.bytes() > 0", "false")),
         A_BASE_MUST_ALWAYS_FIT_TWICE(
                 Scenario.NEEDED_AFTER_OVERWRITES,
                 "no write completes",
-                edit(HEADROOM, "allowance.isLastResort() ? growthBesideLog() : bytes", "bytes")),
+                edit(RULES, "allowance.isLastResort() ?", "false ?")),
         A_SECOND_ATTEMPT_REUSES_NOTHING(
                 Scenario.NEEDED_AFTER_MANY_OVERWRITES_AND_A_RESTART,
                 "no write completes",
-                edit(HEADROOM, "bytes - storedBytes - logReusableBytes", "bytes - logGrowthBytes")),
+                edit(HEADROOM, "- storedBytes - logReusableBytes", "- logGrowthBytes")),
         NEW_ZNODES_NEED_NO_SPACE_IN_THE_LOG(
                 Scenario.NEEDED_AFTER_A_LEAK, "in vain", edit(HEADROOM, "sizes.leastLogBytes(voterIds)", "0")),
-        TWO_DISKS_COUNT_AS_ONE(
-                Scenario.NEEDED_WITH_TWO_SMALL_DISKS, "stays out", edit(RULES, "space.isOneDisk()", "true")),
+        TWO_DISKS_COUNT_AS_ONE(Scenario.NEEDED_WITH_TWO_SMALL_DISKS, "stays out", edit(SPACE, "isOneDisk ?", "true ?")),
         THE_LOG_COUNTS_AGAINST_THE_STATES_DISK(
-                Scenario.NEEDED_WITH_A_SMALL_STATE_DISK,
-                "refuses a base that fits",
-                edit(HEADROOM, "logBytes - logOnlyBytes", "logBytes")),
+                Scenario.NEEDED_WITH_A_SMALL_STATE_DISK_AFTER_OVERWRITES,
+                "no write completes",
+                edit(SPACE, "logBytes - logOnlyBytes", "logBytes")),
         DELETED_ZNODES_TAKE_NO_SPACE(
-                Scenario.NEEDED_AFTER_A_DELETED_LEAK, EXITS, edit(HEADROOM, "size.growthBytes()", "0")),
+                Scenario.NEEDED_AFTER_A_DELETED_LEAK, EXITS, edit(HEADROOM, "size.peakBytes()", "0")),
         A_BASE_NEEDS_NO_SPACE_IN_THE_STATE(
                 Scenario.NEEDED_AFTER_A_LEAK,
                 EXITS,
-                Stream.of(
-                                edit(HEADROOM, "max(missed.growthBytes(),", "min(0,"),
-                                edit(RULES, " + missed.growthBytes()", ""))
-                        .flatMap(List::stream)
-                        .toList()),
+                edit(RULES, "bytesFor(logBytes, stateBytes)", "bytesFor(logBytes, 0)")),
+        A_QUEUE_ONLY_GROWS(
+                Scenario.NEEDED_AFTER_A_QUEUE,
+                "no write completes",
+                edit(BASE_SIZE, "freedBytes += averageBytes;", "")),
+        A_NAMED_ZNODE_IS_NEVER_FREED(
+                Scenario.NEEDED_AFTER_SHORT_LIVED_ZNODES,
+                "no write completes",
+                edit(BASE_SIZE, "size == null ? 0 : size", "0")),
+        A_LOW_DISK_IS_NO_LAST_RESORT(
+                Scenario.NEEDED_AFTER_A_QUEUE_THAT_JUST_FITS,
+                "no write completes",
+                edit(RULES, "isLastResort = isOutside", "isLastResort = !space.isLow() && isOutside")),
+        A_REFUSED_BASE_IS_NOT_MEASURED(
+                Scenario.NEEDED_AFTER_A_LONG_QUEUE,
+                "in vain",
+                edit("replica/catchup/BaseReceiver", "isRefused = true;", "giveUp(\"it does not fit\");")),
+        ONE_POOL_COUNTS_AS_TWO_DISKS(
+                Scenario.NEEDED_WITH_TWO_DATASETS, EXITS, edit("files/FileSystemId", "!pool().isEmpty()", "false")),
         ANY_FEED_IS_STORED(Scenario.NEEDED_FOR_THE_VIEW, EXITS, edit(HEADROOM, "if (bytes == 0)", "if (true)")),
         THE_RESERVE_FILE_TAKES_THE_COPYS_SPACE(
                 Scenario.LEAK_IS_DELETED_AFTER_A_RESTART,

@@ -4,6 +4,7 @@ import static org.lockstep.replica.sim.SimulationFailure.require;
 
 import java.util.stream.IntStream;
 import org.lockstep.files.DiskSpace;
+import org.lockstep.files.FileSystemId;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.replica.space.FreeSpace;
 import org.lockstep.replica.space.ReserveFileUse;
@@ -33,6 +34,8 @@ final class Volume implements WatchedDisk {
     /** In one of so many runs, no log is kept for servers that are away. */
     private static final int SCARCE_SEEDS = 10;
 
+    private static final FileSystemId STATE_FILE_SYSTEM = new FileSystemId(1, "zfs", "tank/state");
+    private static final FileSystemId OTHER_POOL = new FileSystemId(2, "zfs", "other/log");
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     private final Simulation simulation;
@@ -46,6 +49,7 @@ final class Volume implements WatchedDisk {
     private boolean hasHadSize;
     private boolean holdsState = true;
     private boolean holdsLog = true;
+    private FileSystemId logFileSystem = STATE_FILE_SYSTEM;
     private long logDiskBytes = UNLIMITED / 2;
     private long logBytes;
     private long importBytes;
@@ -76,17 +80,24 @@ final class Volume implements WatchedDisk {
     /** From now on this is the disk of {@code dataLogDir}, and the state has an unlimited one. */
     void moveStateAway() {
         holdsState = false;
+        logFileSystem = OTHER_POOL;
     }
 
     /** From now on this is the disk of {@code dataDir}, and the log has an unlimited one. */
     void moveLogAway() {
         holdsLog = false;
+        logFileSystem = OTHER_POOL;
     }
 
     /** The same, but the log's disk has only this much free space. */
     void moveLogAway(long freeBytes) {
-        holdsLog = false;
+        moveLogAway();
         logDiskBytes = logFileBytes() + freeBytes;
+    }
+
+    /** From now on the log has a file system of its own, which takes its space from this disk too. */
+    void moveLogToAnotherDataset() {
+        logFileSystem = new FileSystemId(2, "zfs", "tank/log");
     }
 
     /** Another program takes or frees space. */
@@ -167,7 +178,7 @@ final class Volume implements WatchedDisk {
                     space.stateOnlyBytes(),
                     space.logOnlyBytes(),
                     logFileBytes(),
-                    holdsState && holdsLog,
+                    STATE_FILE_SYSTEM.sharesSpaceWith(logFileSystem),
                     releasableBytes(),
                     fullReserveFileBytes - reserveFileBytes);
         }

@@ -1,8 +1,6 @@
 package org.lockstep.server.storage;
 
 import com.codahale.metrics.MetricRegistry;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +11,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.DiskSpace;
+import org.lockstep.files.FileSystemId;
 import org.lockstep.files.FreeBytes;
 import org.lockstep.files.ReserveFile;
 import org.lockstep.files.VolumeSizes;
@@ -78,7 +77,7 @@ public final class DiskRoom implements WatchedDisk, AutoCloseable {
         this.ephemerals = ephemerals;
         this.data = data;
         this.directories = Stream.of(data.path(), data.logPath()).distinct().toList();
-        this.isOneDisk = isOnStateDisk(data.logPath());
+        this.isOneDisk = FileSystemId.isOneDisk(data.path(), data.logPath());
         this.reserveBytes = reserveBytes;
         this.isDefaultReserve = isDefaultReserve;
         this.store = store;
@@ -133,15 +132,7 @@ public final class DiskRoom implements WatchedDisk, AutoCloseable {
 
     /** What is claimed on the disk of {@code directory}: nothing if that is not the state's. */
     private long claimedBytesIn(Path directory) {
-        return isOnStateDisk(directory) ? space.claimedBytes() : 0;
-    }
-
-    private boolean isOnStateDisk(Path directory) {
-        try {
-            return Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(data.path(), "unix:dev"));
-        } catch (IOException | UnsupportedOperationException e) {
-            return true;
-        }
+        return isOneDisk || directory.equals(data.path().getParent()) ? space.claimedBytes() : 0;
     }
 
     /** The server is writing. Any thread. */

@@ -42,6 +42,7 @@ final class BaseReceiver implements BulkReceiver {
     private int untakenChunks;
     private int commits;
     private Position upTo;
+    private boolean isRefused;
     private boolean over;
 
     /**
@@ -106,8 +107,11 @@ final class BaseReceiver implements BulkReceiver {
             gatheredBytes += range.bytes();
         }
         if (!space.admits(ranges)) {
-            giveUp("the receiver has too little disk space");
-            return;
+            // The rest is read too, because only the whole base shows how much space is missing.
+            isRefused = true;
+            views.clear();
+            slots.clear();
+            gatheredBytes = 0;
         }
         untakenChunks++;
         if (gatheredBytes >= (space.spareBytes() < COMMIT_BYTES ? TIGHT_COMMIT_BYTES : COMMIT_BYTES)) {
@@ -172,6 +176,10 @@ final class BaseReceiver implements BulkReceiver {
         if (over) {
             return;
         }
+        if (isRefused) {
+            giveUp("the receiver has too little disk space");
+            return;
+        }
         if (!parts.isAtEnd()) {
             LOG.warn("The catch-up data for view {} ended in the middle of a part", value.viewId());
             end(false);
@@ -192,6 +200,7 @@ final class BaseReceiver implements BulkReceiver {
     private void end(boolean staged) {
         if (!over) {
             over = true;
+            space.ended();
             outcome.onOver(staged);
         }
     }

@@ -22,7 +22,7 @@ public interface CatchUpSpace {
 
     /** One attempt to store a base. */
     interface Base {
-        /** Whether to take these parts too. */
+        /** Whether to store these parts too. After a no, the rest is only passed here to be measured. */
         boolean admits(List<LogRange> parts);
 
         /** The space that is left beside all that was admitted. */
@@ -35,5 +35,8 @@ public interface CatchUpSpace {
          * @param reusableBytes the free space inside that file now, such as that of an earlier attempt
          */
         void stored(long bytes, long grownBytes, long reusableBytes);
+
+        /** No more parts will come. A refusal takes effect now, when its size is known. */
+        void ended();
     }
 }

@@ -9,74 +9,126 @@ import org.lockstep.ensemble.core.Slot;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.Command;
 import org.lockstep.state.WriteRecord;
+import org.lockstep.state.requests.CreateFlags;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.WriteOperation;
 
-/** Adds up the parts of a view's base as they arrive. */
+/**
+ * Adds up the parts of a view's base as they arrive, and estimates the most that its znodes take at any one time.
+ *
+ * <p>The log has requests, not their results. Where that leaves a doubt, the estimate is the lower one, because a
+ * server that refuses a base which fits keeps the ensemble down.
+ */
 @NullMarked
 final class BaseSize {
     private static final int PATHS_MAX = 20_000;
+    private static final int PARENT_BUCKETS = 1 << 12;
 
     private final BatchReader batch = new BatchReader();
     private final Command command = new Command();
     private final JuteReader body = new JuteReader();
     private final WriteRecord write = new WriteRecord();
-    /** The largest request that has set a znode so far, by a hash of its path. */
-    private final Map<Integer, Integer> largestSets = new HashMap<>();
+    private final CRC32C crc = new CRC32C();
+    /** The largest size that each znode has had so far, by a hash of its path. */
+    private final Map<Integer, Integer> sizes = new HashMap<>();
+    /** The znodes whose names are unknown or too many, by a hash of their parent. A delete frees an average one. */
+    private final long[] unnamedBytes = new long[PARENT_BUCKETS];
 
+    private final long[] unnamedCounts = new long[PARENT_BUCKETS];
     private long bytes;
-    private long growthBytes;
+    private long liveBytes;
+    private long peakBytes;
 
     void add(LogRange part) {
         bytes += part.slots().isEmpty() ? 0 : part.bytes();
-        part.slots().forEach(this::countGrowth);
+        part.slots().forEach(this::countWrites);
     }
 
     long bytes() {
         return bytes;
     }
 
-    /** All but repeated overwrites. Applying may store this much, even if the znodes are deleted again later. */
-    long growthBytes() {
-        return growthBytes;
+    /** Applying the base may store this much, even if the znodes are deleted again later. */
+    long peakBytes() {
+        return peakBytes;
     }
 
-    private void countGrowth(Slot slot) {
+    private void countWrites(Slot slot) {
         try {
             batch.wrap(slot.payload(), 0, slot.payload().length);
             while (batch.next(command)) {
-                growthBytes += command.bodyLength - repeatedBytes();
+                command.body(body);
+                if (WriteOperation.of(command.opcode) != null) {
+                    write.read(command.opcode, body);
+                    countWrite();
+                }
+                while (command.opcode == OpCode.MULTI && write.readPart(body)) {
+                    countWrite();
+                }
             }
         } catch (MalformedRecordException e) {
-            growthBytes += slot.payload().length; // applying the slot reports this
+            // Applying the slot reports this.
         }
     }
 
-    private long repeatedBytes() throws MalformedRecordException {
-        command.body(body);
-        if (command.opcode == OpCode.SET_DATA) {
-            write.read(command.opcode, body);
-            return replacedBytes();
+    private void countWrite() {
+        switch (write.operation().effect()) {
+            case CREATE -> {
+                // Ephemerals mostly end with their session. The announced growth has those that remain.
+                if (!CreateFlags.isEphemeral(write.flags())) {
+                    store(!CreateFlags.isSequential(write.flags()));
+                }
+            }
+            case SET_DATA -> store(true);
+            case DELETE -> delete();
+            case DELETE_SUBTREE -> liveBytes = 0; // it may remove all of them
+            default -> {}
         }
-        long repeated = 0;
-        while (command.opcode == OpCode.MULTI && write.readPart(body)) {
-            repeated += write.operation() == WriteOperation.SET_DATA ? replacedBytes() : 0;
-        }
-        return repeated;
     }
 
-    /** How much of this {@code setData} an earlier one has counted. */
-    private int replacedBytes() {
-        CRC32C path = new CRC32C();
-        path.update(write.buffer(), write.pathStart(), Math.max(0, write.pathLength()));
-        int key = (int) path.getValue();
-        int size = Math.max(0, write.pathLength() + write.dataLength());
-        int earlier = largestSets.getOrDefault(key, 0);
-        if (size > earlier && (earlier > 0 || largestSets.size() < PATHS_MAX)) {
-            largestSets.put(key, size);
+    private void store(boolean hasName) {
+        int size = Math.max(0, write.pathLength()) + Math.max(0, write.dataLength());
+        int key = hash(write.pathLength());
+        if (hasName && (sizes.size() < PATHS_MAX || sizes.containsKey(key))) {
+            int earlier = sizes.getOrDefault(key, 0);
+            sizes.put(key, Math.max(size, earlier));
+            liveBytes += Math.max(0, size - earlier);
+        } else {
+            int parent = parentBucket();
+            unnamedBytes[parent] += size;
+            unnamedCounts[parent]++;
+            liveBytes += size;
         }
-        return Math.min(size, earlier);
+        peakBytes = Math.max(peakBytes, liveBytes);
+    }
+
+    /** A sequential znode that was set later counts both by its name and by its parent. */
+    private void delete() {
+        Integer size = sizes.remove(hash(write.pathLength()));
+        long freedBytes = size == null ? 0 : size;
+        int parent = parentBucket();
+        if (unnamedCounts[parent] > 0) {
+            long averageBytes = unnamedBytes[parent] / unnamedCounts[parent]--;
+            unnamedBytes[parent] -= averageBytes;
+            freedBytes += averageBytes;
+        }
+        liveBytes = Math.max(0, liveBytes - freedBytes);
+    }
+
+    private int parentBucket() {
+        int length = write.pathLength() - 1;
+        while (length > 0 && write.buffer()[write.pathStart() + length] != '/') {
+            length--;
+        }
+        return hash(length) & PARENT_BUCKETS - 1;
+    }
+
+    /** Of the first bytes of the path. */
+    private int hash(int length) {
+        crc.reset();
+        crc.update(write.buffer(), write.pathStart(), Math.max(0, length));
+        return (int) crc.getValue();
     }
 }

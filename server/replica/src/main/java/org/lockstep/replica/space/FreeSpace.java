@@ -11,7 +11,7 @@ import org.lockstep.state.sessions.DiskLevel;
  * @param stateOnlyBytes further space that only znodes can use: on their own disk, or inside {@code state.mdb}
  * @param logOnlyBytes further space that only the log can use, on its own disk
  * @param logFileBytes the size of {@code log.mdb}
- * @param isOneDisk whether the state and the log are on the same file system
+ * @param isOneDisk whether the state and the log take their space from the same disk or pool
  * @param releasableBytes what the reserve file would give up for a catch-up
  * @param releasedBytes what that file lacks of its full size, for instance because a start has shrunk it
  */
@@ -54,6 +54,16 @@ public record FreeSpace(
     /** What is left above the space that keeps the process running and voting. */
     long usableBytes() {
         return freeBytes - Math.min(reserveBytes / 8, VOTE_BYTES_MAX);
+    }
+
+    /**
+     * Rule S24: how much of the fuller disk it takes if the log and the state grow by this much.
+     *
+     * @param stateBytes beyond {@link #stateOnlyBytes}
+     */
+    long bytesFor(long logBytes, long stateBytes) {
+        long besideStateBytes = Math.max(0, logBytes - logOnlyBytes);
+        return isOneDisk ? besideStateBytes + stateBytes : Math.max(besideStateBytes, stateBytes);
     }
 
     /** Whether more writes would take space that belongs to the reserve, or to the reserve file. */

@@ -19,9 +19,6 @@ import org.lockstep.replica.view.RunningCore;
  */
 @NullMarked
 public final class Headroom implements CatchUpSpace {
-    /** A write takes space in the log, and again in the state. */
-    private static final int COPIES = 2;
-
     private final RunningCore current;
     private final StateSizes sizes;
     private Supplier<FreeSpace> freeSpace = () -> FreeSpace.UNLIMITED;
@@ -62,11 +59,6 @@ public final class Headroom implements CatchUpSpace {
                 refusedInViewId == decidedViewId() ? refusal : Refusal.NONE);
     }
 
-    private boolean fits(long bytes) {
-        return bytes <= allowance.availableBytes(space());
-    }
-
-    /** Rule S20. */
     @Override
     public boolean admitsFeed(long bytes, long unwrittenBytes) {
         if (bytes == 0) {
@@ -77,9 +69,11 @@ public final class Headroom implements CatchUpSpace {
             admittedEarlierBytes = admittedBytes;
             admittedBytes = 0;
         }
-        setRefused(fits(COPIES * bytes) ? 0 : COPIES * bytes, false);
-        boolean admits = fits(allowance.growthBytes())
-                && fits(COPIES * (bytes + admittedBytes + admittedEarlierBytes) + unwrittenBytes);
+        FreeSpace space = lastMeasurement;
+        setRefusal(LowDiskRules.fitsFeed(bytes, 0, allowance, space) ? Refusal.NONE : new Missed.Feed(bytes));
+        boolean admits = allowance.growthBytes() <= allowance.availableBytes(space)
+                && LowDiskRules.fitsFeed(
+                        bytes + admittedBytes + admittedEarlierBytes, unwrittenBytes, allowance, space);
         admittedBytes += admits ? bytes : 0;
         return admits;
     }
@@ -94,44 +88,51 @@ public final class Headroom implements CatchUpSpace {
         return new IncomingBase();
     }
 
-    /** Rule S21. None of it is applied before the view has begun, so the space for that must be left. */
     private final class IncomingBase implements Base {
         private final BaseSize size = new BaseSize();
-        private final long availableAtStart = allowance.availableBytes(space());
-        private final long logOnlyBytes = space().logOnlyBytes();
+        /** Later measurements may or may not show what this attempt has stored. */
+        private final FreeSpace spaceAtStart = space();
+
         private long storedBytes;
         private long logGrowthBytes;
         private long logReusableBytes;
-        private long neededBytes;
+        private long spareBytes;
+        private boolean isRefused;
 
         @Override
         public boolean admits(List<LogRange> parts) {
             parts.forEach(size::add);
-            long bytes = size.bytes();
-            Missed missed = missed();
-            long applyBytes = Math.max(missed.growthBytes(), allowance.isLastResort() ? growthBesideLog() : bytes);
-            long logBytes = logGrowthBytes + Math.max(0, bytes - storedBytes - logReusableBytes);
-            neededBytes = besideState(logBytes) + applyBytes;
-            boolean restFits = fits(applyBytes) && fits(LowDiskRules.leastBaseBytes(space(), missed));
-            boolean admits = bytes == 0 || neededBytes <= availableAtStart && restFits;
-            // The next attempt reuses what this one has taken.
-            setRefused(admits ? 0 : neededBytes - besideState(logGrowthBytes), !admits);
-            return admits;
+            spareBytes = spareBeside(logGrowthBytes + unstoredLogBytes(), spaceAtStart);
+            // The second check is for other programs that fill the disk meanwhile.
+            isRefused |= size.bytes() > 0 && (spareBytes < 0 || spareBeside(0, space()) < 0);
+            if (!isRefused) {
+                setRefusal(Refusal.NONE);
+            }
+            return !isRefused;
         }
 
-        /** The part of the log's growth for which the log has no space of its own. */
-        private long besideState(long logBytes) {
-            return Math.max(0, logBytes - logOnlyBytes);
+        private long spareBeside(long logBytes, FreeSpace space) {
+            return allowance.availableBytes(space) - LowDiskRules.baseBytes(base(logBytes), allowance, space, missed());
         }
 
-        /** The part of the base's growth for which the state has no space of its own. */
-        private long growthBesideLog() {
-            return Math.max(0, size.growthBytes() - space().stateOnlyBytes());
+        private Missed.Base base(long logBytes) {
+            return new Missed.Base(size.bytes(), logBytes, size.peakBytes());
+        }
+
+        private long unstoredLogBytes() {
+            return Math.max(0, size.bytes() - storedBytes - logReusableBytes);
         }
 
         @Override
         public long spareBytes() {
-            return availableAtStart - neededBytes;
+            return spareBytes;
+        }
+
+        @Override
+        public void ended() {
+            if (isRefused) {
+                setRefusal(base(unstoredLogBytes())); // the next attempt reuses what this one has taken
+            }
         }
 
         @Override
@@ -142,8 +143,8 @@ public final class Headroom implements CatchUpSpace {
         }
     }
 
-    private void setRefused(long bytes, boolean isBase) {
-        refusal = bytes == 0 && !isBase ? Refusal.NONE : new Refusal(bytes, isBase, allowance.isLastResort());
+    private void setRefusal(Refusal next) {
+        refusal = next;
         refusedInViewId = decidedViewId();
     }
 

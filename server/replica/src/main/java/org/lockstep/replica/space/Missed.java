@@ -13,8 +13,16 @@ import org.jspecify.annotations.NullMarked;
 record Missed(long growthBytes, long dataBytes, Refusal refusal) {
     static final Missed NOTHING = new Missed(0, 0, Refusal.NONE);
 
-    /** A feed or a base that did not fit. */
-    record Refusal(long bytes, boolean isBase, boolean wasLastResort) {
-        static final Refusal NONE = new Refusal(0, false, false);
+    /** What did not fit. */
+    sealed interface Refusal {
+        Refusal NONE = new Feed(0);
     }
+
+    record Feed(long bytes) implements Refusal {}
+
+    /**
+     * @param logBytes by how much the log must still grow for it
+     * @param peakBytes the most that its znodes take at any one time
+     */
+    record Base(long bytes, long logBytes, long peakBytes) implements Refusal {}
 }

@@ -35,6 +35,8 @@ class LowDiskRulesTest {
     private long freeBytes = 10 * RESERVE;
     private long releasedBytes;
     private long logFileBytes;
+    private long stateOnlyBytes;
+    private long logOnlyBytes;
     private boolean isOneDisk = true;
     private boolean isCritical;
     private Place place = Place.MEMBER;
@@ -167,7 +169,7 @@ class LowDiskRulesTest {
         assertFalse(tick().allowance().isLastResort());
         view = View.STALLED;
         assertTrue(tick().allowance().isLastResort());
-        assertFalse(withFree(LOW).allowance().isLastResort());
+        assertTrue(withFree(LOW).allowance().isLastResort());
     }
 
     @Test
@@ -222,12 +224,12 @@ class LowDiskRulesTest {
         "HEARS_MAJORITY, TOO_FEW_MEMBERS, 0, STOPPED_BUT_NEEDED, KEEP",
         "CUT_OFF, STALLED, 0, STOPPED_BUT_NEEDED, KEEP",
         "HEARS_MAJORITY, STALLED, 0, STOPPED_BUT_NEEDED, RELEASE",
-        "HEARS_MAJORITY, STALLED, 1, BLOCKS_WRITES, KEEP"
+        "HEARS_MAJORITY, STALLED, 2, BLOCKS_WRITES, KEEP"
     })
     void s15AndS17TheReserveFileIsReleasedOnlyIfWritesThenResume(
             Vote ownVote, View heard, long excessBytes, Recovery recovery, ReserveFileUse use) {
-        freeBytes = LOW;
-        stopFor(LOW - VOTE_BYTES + RELEASABLE + excessBytes);
+        freeBytes = RESERVE / 2;
+        stopFor(freeBytes - VOTE_BYTES + RELEASABLE + excessBytes);
         vote = ownVote;
         view = heard;
         assertEquals(recovery, tick().recovery());
@@ -255,20 +257,61 @@ class LowDiskRulesTest {
         assertEquals(expected, tick().reserveFile());
     }
 
+    @Test
+    void s20AFeedCountsTwice() {
+        freeBytes = RESERVE / 4 + 25;
+        assertTrue(LowDiskRules.fitsFeed(10, 5, Allowance.USUAL, space()));
+        assertFalse(LowDiskRules.fitsFeed(10, 6, Allowance.USUAL, space()));
+    }
+
     @ParameterizedTest
-    @CsvSource({"true, 0, 170", "true, 30, 140", "true, 200, 90", "false, 0, 80"})
-    void s22ABaseHoldsAtLeastTheAnnouncedData(boolean oneDisk, long logFile, long expected) {
-        isOneDisk = oneDisk;
+    @CsvSource({"false, 0, 0, 170", "false, 101, 0, 171", "true, 0, 0, 80", "true, 11, 0, 81", "true, 0, 4, 76"})
+    void s21OnlyTheLastResortCountsABaseByItsPeak(boolean isLastResort, long growth, long stateOnly, long expected) {
+        stateOnlyBytes = stateOnly;
+        missed = new Missed(growth, 0, Refusal.NONE);
+        assertEquals(expected, baseBytes(new Missed.Base(100, 70, 10), isLastResort));
+    }
+
+    @Test
+    void s21AVoterResumesOrNamesWhatTheWholeBaseLacks() {
+        long queueBytes = 250 * MIB;
+        freeBytes = queueBytes + MIB + VOTE_BYTES;
+        place = Place.OUTSIDE;
+        service = Service.NONE;
+        view = View.STALLED;
+        missed = new Missed(0, 0, new Missed.Base(queueBytes, queueBytes, MIB));
+        assertEquals(Recovery.STOPPED_BUT_NEEDED, tick().recovery());
+        assertEquals(Recovery.RESUMED, tick().recovery());
+        assertEquals(Recovery.BLOCKS_WRITES, withFree(freeBytes - 200 * MIB).recovery());
+        assertEquals(200 * MIB, plan.shortfallBytes());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 170", "30, 140", "200, 91"})
+    void s22ABaseHoldsAtLeastTheAnnouncedData(long logFile, long expected) {
         logFileBytes = logFile;
-        assertEquals(expected, LowDiskRules.leastBaseBytes(space(), new Missed(90, 80, Refusal.NONE)));
+        missed = new Missed(90, 80, Refusal.NONE);
+        assertEquals(expected, baseBytes(new Missed.Base(1, 1, 1), false));
     }
 
     @ParameterizedTest
     @CsvSource({"false, 96, 0, true", "false, 96, 1, false", "true, 0, 0, true", "true, 0, 1, false"})
     void s23TheReserveFileCountsUntilABaseIsRefused(boolean isBase, long mebibytes, long excess, boolean expected) {
-        long bytes = freeBytes - RESERVE / 4 + mebibytes * MIB + excess;
-        Missed refused = new Missed(0, 0, new Refusal(bytes, isBase, false));
-        assertEquals(expected, LowDiskRules.mayFetchBase(Allowance.USUAL, space(), refused));
+        long half = (freeBytes - RESERVE / 4 + mebibytes * MIB) / 2 + excess;
+        Refusal refusal = isBase ? new Missed.Base(half, half, half) : new Missed.Feed(half);
+        assertEquals(expected, LowDiskRules.mayFetchBase(Allowance.USUAL, space(), new Missed(0, 0, refusal)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0, 170", "true, 30, 140", "false, 0, 100", "false, 30, 70", "false, 31, 70"})
+    void s24TheLogAndTheStateAddUpOnlyOnOneDisk(boolean oneDisk, long logOnly, long expected) {
+        isOneDisk = oneDisk;
+        logOnlyBytes = logOnly;
+        assertEquals(expected, space().bytesFor(100, 70));
+    }
+
+    private long baseBytes(Missed.Base base, boolean isLastResort) {
+        return LowDiskRules.baseBytes(base, new Allowance(Allowance.Floor.VOTE, isLastResort, 0), space(), missed);
     }
 
     private void standIn() {
@@ -283,7 +326,7 @@ class LowDiskRulesTest {
     private void stopFor(long bytes) {
         place = Place.OUTSIDE;
         service = Service.NONE;
-        missed = new Missed(0, 0, new Refusal(bytes, false, false));
+        missed = new Missed(0, 0, new Missed.Feed(bytes / 2));
         assertTrue(tick().recovery().isStopped());
     }
 
@@ -313,6 +356,15 @@ class LowDiskRulesTest {
         DiskLevel level = freeBytes < RESERVE ? low : DiskLevel.NORMAL;
         long releasableBytes = RELEASABLE - releasedBytes;
         return new FreeSpace(
-                level, freeBytes, freeBytes, RESERVE, 0, 0, logFileBytes, isOneDisk, releasableBytes, releasedBytes);
+                level,
+                freeBytes,
+                freeBytes,
+                RESERVE,
+                stateOnlyBytes,
+                logOnlyBytes,
+                logFileBytes,
+                isOneDisk,
+                releasableBytes,
+                releasedBytes);
     }
 }

@@ -1,7 +1,7 @@
 package org.lockstep.state.requests;
 
 /** The create flags of the wire ({@code CreateMode.toFlag}). */
-final class CreateFlags {
+public final class CreateFlags {
     static final int PERSISTENT = 0;
     static final int EPHEMERAL = 1;
     static final int PERSISTENT_SEQUENTIAL = 2;
@@ -16,11 +16,11 @@ final class CreateFlags {
         return flags >= PERSISTENT && flags <= PERSISTENT_SEQUENTIAL_TTL;
     }
 
-    static boolean isEphemeral(int flags) {
+    public static boolean isEphemeral(int flags) {
         return flags == EPHEMERAL || flags == EPHEMERAL_SEQUENTIAL;
     }
 
-    static boolean isSequential(int flags) {
+    public static boolean isSequential(int flags) {
         return flags == PERSISTENT_SEQUENTIAL || flags == EPHEMERAL_SEQUENTIAL || flags == PERSISTENT_SEQUENTIAL_TTL;
     }
 
