@@ -280,7 +280,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         resumeReading(Pause.HANDSHAKE);
     }
 
-    /** Answers the handshake ahead of {@link #acceptSession}. Requests stay in the socket until then. */
+    /** Answers the handshake ahead of {@link #acceptSession}. Requests wait until then. */
     public void answerHandshake(int timeoutMillis, long sessionId, byte[] password) {
         writeConnectResponse(timeoutMillis, sessionId, password, false);
         flush();
@@ -288,6 +288,14 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     public boolean hasAnsweredHandshake() {
         return hasAnsweredHandshake;
+    }
+
+    /**
+     * Whether the client has sent a request other than a login since {@link #answerHandshake}. If none has been seen, a
+     * little more is read for the next call.
+     */
+    public boolean isPastLogin() {
+        return !isOver() && input.lookPastLogin();
     }
 
     /** Tells the client that its session is gone for good (timeout 0), then closes. */

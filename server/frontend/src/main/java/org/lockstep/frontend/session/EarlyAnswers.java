@@ -21,6 +21,7 @@ import org.lockstep.wire.door.Refusal;
 /**
  * Answers the handshake of a returning client whose attach is slow to commit. Otherwise slow disks would outlast each
  * of its attempts to connect. Its requests still wait for the attach, and ping replies keep it connected meanwhile.
+ * A client that has sent nothing but a login gets none: kazoo would take one for the login's reply, and stop for good.
  *
  * <p>A client trusts its session after any reply. So this server first asks every server that could expire the
  * session to renew it: the members, and the one that had the client. It leaves out those that it does not hear, which
@@ -39,7 +40,9 @@ final class EarlyAnswers {
         final int timeoutMillis;
         final long sinceNanos;
         long repliedNanos;
+        long renewedNanos;
         boolean isAnnounced;
+        boolean isPastLogin;
 
         Handshake(Connection connection, long sessionId, int timeoutMillis, long nowNanos) {
             this.connection = connection;
@@ -47,16 +50,24 @@ final class EarlyAnswers {
             this.timeoutMillis = timeoutMillis;
             sinceNanos = nowNanos;
             repliedNanos = nowNanos;
+            renewedNanos = nowNanos;
         }
 
         long timeoutNanos() {
             return MILLISECONDS.toNanos(timeoutMillis);
         }
 
+        void lookAtInput() {
+            if (!isPastLogin && connection.channel.hasAnsweredHandshake()) {
+                isPastLogin = connection.channel.isPastLogin();
+            }
+        }
+
         /** Whether its client needs an answer, or a sign of life since then. */
         boolean isDue(long nowNanos) {
             long waitNanos = connection.channel.hasAnsweredHandshake() ? timeoutNanos() * 2 / 5 : WAIT_NANOS;
-            return nowNanos - repliedNanos >= waitNanos && connection.isOpen() && !connection.hasSession();
+            long lastNanos = isPastLogin ? repliedNanos : renewedNanos;
+            return nowNanos - lastNanos >= waitNanos && connection.isOpen() && !connection.hasSession();
         }
     }
 
@@ -84,8 +95,8 @@ final class EarlyAnswers {
     }
 
     /**
-     * The client of this session has a newer connection. The socket of an older one is not read, so it seems open, and
-     * its attach would be retried until it has taken the session.
+     * The client of this session has a newer connection. The socket of an older one may be unread, so it seems open,
+     * and its attach would be retried until it has taken the session.
      */
     void closeAbandoned(long sessionId) {
         Handshake older = waiting.get(sessionId);
@@ -101,6 +112,7 @@ final class EarlyAnswers {
             return;
         }
         sessions.requestTick();
+        waiting.values().forEach(Handshake::lookAtInput);
         EnsembleView view = sessions.view();
         if (view != null && order.role().servesClients() && now - askedNanos > RETRY_NANOS) {
             ask(view, now);
@@ -120,7 +132,7 @@ final class EarlyAnswers {
         if (connection.hasSession() || !connection.isOpen()) {
             return true;
         }
-        boolean isLate = now - handshake.repliedNanos > handshake.timeoutNanos()
+        boolean isLate = now - handshake.renewedNanos > handshake.timeoutNanos()
                 || now - handshake.sinceNanos > TIMEOUTS_MAX * handshake.timeoutNanos();
         if (isLate) {
             connection.close(Refusal.NOT_SERVING, "its session could not be resumed in time");
@@ -175,11 +187,13 @@ final class EarlyAnswers {
     }
 
     private void reply(Handshake handshake, long now) {
-        handshake.repliedNanos = now;
+        handshake.renewedNanos = now;
         Connection connection = handshake.connection;
-        if (connection.channel.hasAnsweredHandshake()) {
+        if (handshake.isPastLogin) {
+            handshake.repliedNanos = now;
             connection.sendHeartbeat();
-        } else {
+        } else if (!connection.channel.hasAnsweredHandshake()) {
+            handshake.repliedNanos = now;
             byte[] password = options.get().passwords().of(handshake.sessionId);
             connection.channel.answerHandshake(handshake.timeoutMillis, handshake.sessionId, password);
         }
