@@ -70,19 +70,51 @@ final class LeakingClient {
         return create("/instance", 0, EPHEMERAL_SEQUENTIAL) == ErrorCode.OK;
     }
 
+    /** Creates a large ephemeral. */
+    boolean publish() {
+        return create("/instance", VALUE_BYTES, EPHEMERAL_SEQUENTIAL) == ErrorCode.OK;
+    }
+
+    boolean publishBriefly() {
+        boolean isPublished = publish();
+        closeSession();
+        return isPublished;
+    }
+
+    void closeSession() {
+        call(ClientLine.request(XID, OpCode.CLOSE_SESSION));
+        line = null;
+    }
+
     /** Adds an item to a queue, and deletes the oldest if there are more than a few. */
     boolean passThroughQueue() {
+        boolean isAdded = enqueue();
+        if (items.size() > QUEUE_LENGTH) {
+            dequeue();
+        }
+        return isAdded;
+    }
+
+    boolean enqueue() {
         boolean isAdded = create("/item", VALUE_BYTES, PERSISTENT_SEQUENTIAL) == ErrorCode.OK;
         if (isAdded) {
             items.add(line.createdPath);
         }
-        if (items.size() > QUEUE_LENGTH) {
-            int error = delete(items.peek());
-            if (error == ErrorCode.OK || error == ErrorCode.NO_NODE) {
-                items.remove();
-            }
-        }
         return isAdded;
+    }
+
+    boolean dequeue() {
+        int error = delete(items.element());
+        boolean isGone = error == ErrorCode.OK || error == ErrorCode.NO_NODE;
+        if (isGone) {
+            items.remove();
+        }
+        return isGone;
+    }
+
+    /** Acts as a consumer that has lost the race for an item. */
+    boolean deleteAgain() {
+        return delete("/item-taken") == ErrorCode.NO_NODE;
     }
 
     /** Creates a znode, fills it and deletes it. */

@@ -55,6 +55,10 @@ final class UnequalDisks {
         NEEDED_AFTER_MANY_OVERWRITES_AND_A_RESTART(UnequalDisks::needAfterManyOverwritesAndRestart),
         /** The same after a leak that was deleted again, which no announced size shows. */
         NEEDED_AFTER_A_DELETED_LEAK(UnequalDisks::needAfterDeletedLeak),
+        /** The same after large ephemerals, whose session has ended. */
+        NEEDED_AFTER_A_SESSIONS_END(UnequalDisks::needAfterSessionEnd),
+        /** The same after a queue that had piled up, although its consumers tried to delete each item many times. */
+        NEEDED_AFTER_A_CONTESTED_QUEUE(UnequalDisks::needAfterContestedQueue),
         /** The same after a leak, which fits in its log but not in its state as well. It is restarted. */
         NEEDED_AFTER_A_LEAK(UnequalDisks::needAfterLeak),
         /** The same, but even the state alone fits only with its reserve file. */
@@ -77,6 +81,8 @@ final class UnequalDisks {
         NEEDED_AFTER_A_QUEUE(run -> run.needAfter(run.leak::passThroughQueue)),
         /** The same for znodes that have names of their own, and are filled before they are deleted. */
         NEEDED_AFTER_SHORT_LIVED_ZNODES(run -> run.needAfter(run.leak::useAndDelete)),
+        /** The same for ephemerals that end with their short sessions. */
+        NEEDED_AFTER_SHORT_SESSIONS(run -> run.needAfter(run.leak::publishBriefly)),
         /** The same after a queue that fits only with its reserve file. */
         NEEDED_AFTER_A_QUEUE_THAT_JUST_FITS(UnequalDisks::needAfterQueueThatJustFits),
         /** The same after a queue that is twice as large as its disk. */
@@ -261,10 +267,28 @@ final class UnequalDisks {
     }
 
     private void needAfterDeletedLeak() {
-        missWhile(() -> {
+        refuseAfter(() -> {
             write(leak::createAndFill, BACKLOG_BYTES);
             write(leak::delete, BACKLOG_BYTES);
         });
+    }
+
+    private void needAfterSessionEnd() {
+        refuseAfter(() -> {
+            write(leak::publish, BACKLOG_BYTES);
+            leak.closeSession();
+        });
+    }
+
+    private void needAfterContestedQueue() {
+        refuseAfter(() -> {
+            write(() -> leak.deleteAgain() && leak.enqueue(), BACKLOG_BYTES);
+            write(leak::dequeue, BACKLOG_BYTES);
+        });
+    }
+
+    private void refuseAfter(Runnable writes) {
+        missWhile(writes);
         pass(10 * SECOND);
         require(hasStopped(), "the full server does not say so%n%s", simulation);
     }

@@ -72,6 +72,16 @@ class UnequalDisksTest {
                 Scenario.NEEDED_AFTER_SHORT_LIVED_ZNODES,
                 "no write completes",
                 edit(BASE_SIZE, "size == null ? 0 : size", "0")),
+        EPHEMERALS_TAKE_NO_SPACE(
+                Scenario.NEEDED_AFTER_A_SESSIONS_END,
+                EXITS,
+                edit(BASE_SIZE, "case CREATE -> create();", "case CREATE -> {}")),
+        EPHEMERALS_OUTLIVE_THEIR_SESSION(
+                Scenario.NEEDED_AFTER_SHORT_SESSIONS,
+                "no write completes",
+                edit(BASE_SIZE, "free(ephemeralBytes[sessionBucket()]);", "")),
+        EACH_CONSUMER_FREES_AN_ITEM(
+                Scenario.NEEDED_AFTER_A_CONTESTED_QUEUE, EXITS, edit(BASE_SIZE, "!isRepeated && ", "")),
         A_LOW_DISK_IS_NO_LAST_RESORT(
                 Scenario.NEEDED_AFTER_A_QUEUE_THAT_JUST_FITS,
                 "no write completes",

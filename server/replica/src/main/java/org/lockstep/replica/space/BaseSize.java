@@ -24,7 +24,7 @@ import org.lockstep.wire.WriteOperation;
 @NullMarked
 final class BaseSize {
     private static final int PATHS_MAX = 20_000;
-    private static final int PARENT_BUCKETS = 1 << 12;
+    private static final int BUCKETS = 1 << 12;
 
     private final BatchReader batch = new BatchReader();
     private final Command command = new Command();
@@ -34,9 +34,14 @@ final class BaseSize {
     /** The largest size that each znode has had so far, by a hash of its path. */
     private final Map<Integer, Integer> sizes = new HashMap<>();
     /** The znodes whose names are unknown or too many, by a hash of their parent. A delete frees an average one. */
-    private final long[] unnamedBytes = new long[PARENT_BUCKETS];
+    private final long[] unnamedBytes = new long[BUCKETS];
 
-    private final long[] unnamedCounts = new long[PARENT_BUCKETS];
+    private final long[] unnamedCounts = new long[BUCKETS];
+    /** What each session's ephemerals have added, by a hash of the session. Some may have been deleted since. */
+    private final long[] ephemeralBytes = new long[BUCKETS];
+    /** Hashes of recently deleted paths. Several consumers of a queue try to delete the same item. */
+    private final int[] deletedKeys = new int[BUCKETS];
+
     private long bytes;
     private long liveBytes;
     private long peakBytes;
@@ -63,6 +68,9 @@ final class BaseSize {
                 if (WriteOperation.of(command.opcode) != null) {
                     write.read(command.opcode, body);
                     countWrite();
+                } else if (command.opcode == OpCode.CLOSE_SESSION || command.opcode == OpCode.EXPIRE_SESSION) {
+                    free(ephemeralBytes[sessionBucket()]);
+                    ephemeralBytes[sessionBucket()] = 0;
                 }
                 while (command.opcode == OpCode.MULTI && write.readPart(body)) {
                     countWrite();
@@ -75,12 +83,7 @@ final class BaseSize {
 
     private void countWrite() {
         switch (write.operation().effect()) {
-            case CREATE -> {
-                // Ephemerals mostly end with their session. The announced growth has those that remain.
-                if (!CreateFlags.isEphemeral(write.flags())) {
-                    store(!CreateFlags.isSequential(write.flags()));
-                }
-            }
+            case CREATE -> create();
             case SET_DATA -> store(true);
             case DELETE -> delete();
             case DELETE_SUBTREE -> liveBytes = 0; // it may remove all of them
@@ -88,9 +91,20 @@ final class BaseSize {
         }
     }
 
+    private void create() {
+        long bytesBefore = liveBytes;
+        store(!CreateFlags.isSequential(write.flags()));
+        if (CreateFlags.isEphemeral(write.flags())) {
+            ephemeralBytes[sessionBucket()] += liveBytes - bytesBefore;
+        }
+    }
+
     private void store(boolean hasName) {
         int size = Math.max(0, write.pathLength()) + Math.max(0, write.dataLength());
         int key = hash(write.pathLength());
+        if (deletedKeys[bucket(key)] == key) {
+            deletedKeys[bucket(key)] = 0;
+        }
         if (hasName && (sizes.size() < PATHS_MAX || sizes.containsKey(key))) {
             int earlier = sizes.getOrDefault(key, 0);
             sizes.put(key, Math.max(size, earlier));
@@ -106,15 +120,26 @@ final class BaseSize {
 
     /** A sequential znode that was set later counts both by its name and by its parent. */
     private void delete() {
-        Integer size = sizes.remove(hash(write.pathLength()));
+        int key = hash(write.pathLength());
+        boolean isRepeated = deletedKeys[bucket(key)] == key;
+        deletedKeys[bucket(key)] = key;
+        Integer size = sizes.remove(key);
         long freedBytes = size == null ? 0 : size;
         int parent = parentBucket();
-        if (unnamedCounts[parent] > 0) {
+        if (!isRepeated && unnamedCounts[parent] > 0) {
             long averageBytes = unnamedBytes[parent] / unnamedCounts[parent]--;
             unnamedBytes[parent] -= averageBytes;
             freedBytes += averageBytes;
         }
+        free(freedBytes);
+    }
+
+    private void free(long freedBytes) {
         liveBytes = Math.max(0, liveBytes - freedBytes);
+    }
+
+    private int sessionBucket() {
+        return bucket(Long.hashCode(command.sessionId));
     }
 
     private int parentBucket() {
@@ -122,7 +147,11 @@ final class BaseSize {
         while (length > 0 && write.buffer()[write.pathStart() + length] != '/') {
             length--;
         }
-        return hash(length) & PARENT_BUCKETS - 1;
+        return bucket(hash(length));
+    }
+
+    private static int bucket(int hash) {
+        return hash & BUCKETS - 1;
     }
 
     /** Of the first bytes of the path. */
