@@ -6,14 +6,15 @@ _lockstep_words() {
     case $1:$PREVIOUS in
         ensemble:kill) echo 1 2 3 4 5 6 7 8 9 ;;
         status:-o | status:--output) echo json roles table ;;
-        history:-o | history:--output) echo json table ;;
+        history:-o | history:--output | events:-o | events:--output | sessions:-o | sessions:--output) echo json table ;;
         rdma-test:--polling) echo busy adaptive event ;;
         rdma-test:--port | rdma-test:--seconds | *:--device | *:--address | *:--ring-bytes | *:--traffic-class) ;;
         bench:--op) echo create set get mix multi ls connect watch ;;
         *:-n | *:-d | *:-p | *:-s | *:-server | *:-timeout | *:-client-configuration | *:--myid | *:--iterations | *:--delay) ;;
         *:--to | *:--from | *:--server | *:--rate | *:--password-file | *:--logs | *:--stop | *:--gone) ;;
         *:--subtree | *:--to-time | *:--to-zxid | *:--limit | *:--log-dir | *:--id | *:--feature-level | *:--join | *:--zoo-cfg) ;;
-        :* | help:*) echo server ensemble cli status top history doctor rdma-test members backup restore recover migrate import export version help ;;
+        *:--since | *:--client | *:--path | *:--after) ;;
+        :* | help:*) echo server ensemble cli status top events sessions history doctor rdma-test members backup restore recover migrate import export version help ;;
         server:*)
             [[ $FIRST != restart || ${COMP_WORDS[COMP_CWORD]} != -* ]] || echo --keep-clients --when-safe --timeout
             [[ $FIRST != recover ]] || _lockstep_words recover
@@ -23,6 +24,8 @@ _lockstep_words() {
         ensemble:*) [[ -n $FIRST ]] && echo -n -p -s -f || echo start stop restart status kill logs ;;
         status:*) echo --server --config -o --output ;;
         top:*) echo --server --config -n -d --iterations --delay ;;
+        events:*) echo --server --config --since -f --follow -o --output ;;
+        sessions:*) echo --server --config --password-file --id --client --path -n --limit --after -o --output ;;
         history:*) echo --server --config --password-file -n --limit -o --output ;;
         doctor:*) echo --config ;;
         rdma-test:*) echo --listen --port --seconds --device --address --polling --ring-bytes --traffic-class ;;

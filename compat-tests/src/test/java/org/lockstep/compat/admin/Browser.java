@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -93,6 +95,19 @@ final class Browser implements AutoCloseable {
             throw new AssertionError(script + ": " + answer.get("exceptionDetails"));
         }
         return answer.at("/result/value");
+    }
+
+    /** Fails if the page is wider than the window. Leaves screenshots in {@code target/screenshots}. */
+    void assertFitsPhoneAndDesktop(String name) throws Exception {
+        Path directory = Files.createDirectories(Path.of("target/screenshots"));
+        for (int width : new int[] {360, 1280}) {
+            call("Emulation.setDeviceMetricsOverride", Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", false));
+            String png = call("Page.captureScreenshot", Map.of("captureBeyondViewport", true)).get("data").asText();
+            Files.write(directory.resolve(name + "-" + width + ".png"), Base64.getDecoder().decode(png));
+            if (run("document.documentElement.scrollWidth").intValue() > width) {
+                throw new AssertionError(name + " is wider than " + width + " pixels");
+            }
+        }
     }
 
     /** Waits until {@code script} comes to true. */

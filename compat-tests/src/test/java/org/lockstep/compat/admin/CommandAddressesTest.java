@@ -49,7 +49,14 @@ class CommandAddressesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"status, standalone", "top -n 1, busiest znodes", "history /, journal", "backup --to DIR, Saved"})
+    @CsvSource({
+        "status, standalone",
+        "top -n 1, busiest znodes",
+        "history /, journal",
+        "events, SERVER",
+        "sessions -o json, shows_users",
+        "backup --to DIR, Saved"
+    })
     void commandsThatReadTakeEitherPort(String line, String output) {
         assertRun(0, output, run(line, server.port()));
         assertRun(0, output, run(line, ADMIN_PORT));

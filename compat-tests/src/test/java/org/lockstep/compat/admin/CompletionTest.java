@@ -47,7 +47,7 @@ class CompletionTest {
     void everyCommandAndOptionOfLockstepIsOffered() throws Exception {
         CommandLine lockstep = Lockstep.commandLine();
         assertEquals(lockstep.getSubcommands().keySet(), complete("lockstep", ""));
-        for (String command : Set.of("status", "top", "history", "doctor", "members", "backup", "restore", "recover", "migrate", "import",
+        for (String command : Set.of("status", "top", "events", "sessions", "history", "doctor", "members", "backup", "restore", "recover", "migrate", "import",
                 "export", "rdma-test")) {
             Set<String> options = new TreeSet<>(lockstep.getSubcommands().get(command).getCommandSpec().optionsMap().keySet());
             options.removeAll(Set.of("-h", "-V", "--version"));

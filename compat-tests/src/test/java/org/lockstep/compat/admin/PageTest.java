@@ -65,7 +65,8 @@ class PageTest {
     @Test
     void itIsSmallAndNeedsNobodyElse() throws Exception {
         int bytes = 0;
-        for (String path : new String[] {"/", "/page.css", "/element.js", "/page.js", "/znodes", "/znodes.js"}) {
+        for (String path : new String[] {"/", "/page.css", "/element.js", "/page.js", "/znodes", "/znodes.js", "/events.js",
+            "/sign-in.js", "/sessions", "/sessions.js"}) {
             HttpResponse<String> file = AdminHttp.get(port, path);
             assertEquals(200, file.statusCode(), path);
             assertFalse(file.body().replace("http://www.w3.org/2000/svg", "").contains("://"), path);

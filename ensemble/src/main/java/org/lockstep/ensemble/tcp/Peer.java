@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.lockstep.ensemble.core.ForeignServer;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -432,7 +434,7 @@ final class Peer implements Dial.Outcome {
         current = null;
         boolean lasted = transport.nanoTime() - connectedAt > LASTING_NANOS;
         if (connection.isStarted()) {
-            LOG.warn("Lost the connection to server {} at {}: {}", serverId(), connection.remote(),
+            Events.warn(LOG, EventTag.PEER.withLostServers(List.of(serverId())), "Lost the connection to server {} at {}: {}", serverId(), connection.remote(),
                     connection.endedBy() == null ? "it was closed by the peer" : connection.endedBy());
             endStreams("the connection to server " + serverId() + " was lost");
             transport.listener().onConnection(serverId(), false);

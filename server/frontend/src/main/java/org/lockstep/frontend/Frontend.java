@@ -39,6 +39,8 @@ import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.frontend.stats.SlowRequests;
 import org.lockstep.frontend.stats.TrafficCounts;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.view.EnsembleView;
@@ -142,7 +144,8 @@ public final class Frontend implements ViewListener {
         Flushes flushes = new Flushes(unreadOutput, tasks);
         Admission admission = new Admission(order, options, clock, tasks, this::worstDiskLevel, audit::refused);
         replies = new Replies(order, admission, flushes, unreadOutput, stats, slow, clock);
-        ReplayGaps gaps = new ReplayGaps(() -> options().limits().expireOnEventGap(), service::endSession, metrics);
+        ReplayGaps gaps = new ReplayGaps(() -> options().limits().expireOnEventGap(), 
+                sessionId -> service.endSession(sessionId, "it may have missed watch events (expireOnEventGap)"), metrics);
         BooleanSupplier replaysEvents = () -> options().limits().eventReplay();
         positions = new EventPositions(order, clock, new PositionReports(order, clock, loop, service::isServing), replaysEvents);
         ReplayStage replays = new ReplayStage(loop, state, tasks, clock, replaysEvents, gaps, unreadBytesMax, metrics);
@@ -342,7 +345,7 @@ public final class Frontend implements ViewListener {
     public void excluded() {
         EnsembleView view = sessions.view();
         String reason = view == null || view.isMember() ? "No longer in the view" : "No longer following the log closely enough to serve";
-        LOG.warn("{}: closed {} connections, clients must reconnect to another server", reason, connections.count());
+        Events.warn(LOG, EventTag.CLIENTS, "{}: closed {} connections, clients must reconnect to another server", reason, connections.count());
         service.stoppedServing();
         sessions.leaveView();
         closeConnections();
@@ -441,7 +444,7 @@ public final class Frontend implements ViewListener {
 
     /** Expires a session now, even if its client is alive. */
     public void endSession(long sessionId) {
-        service.endSession(sessionId);
+        service.endSession(sessionId, "an operator ended it through JMX");
     }
 
     // ---- timers and deliveries

@@ -71,7 +71,7 @@ final class RequestHandler implements Connection.Host {
     /** Takes a request in. The frame is only valid during the call. */
     void onRequest(Connection connection, int xid, int opcode, byte[] frame, int offset, int length) {
         bursts.onRequest(connection, opcode, frame, offset, length);
-        connection.session().heard(clock.burstMillis());
+        connection.session().requestArrived(clock);
         positions.onRequest(connection, opcode);
         pipeline.receive(connection, xid, opcode, frame, offset, length, clock.nanos());
         backpressure.pauseIfOverLimit(connection);

@@ -111,9 +111,9 @@ final class SessionService {
         imports.resume(connection, client, resumed);
     }
 
-    void endSession(long sessionId) {
+    void endSession(long sessionId, String reason) {
         if (isServing() && order.state().hasSession(sessionId)) {
-            sessions.expire(sessionId, order.state().attach(sessionId));
+            sessions.expire(sessionId, order.state().attach(sessionId), reason, reply -> {});
         }
     }
 
@@ -129,6 +129,9 @@ final class SessionService {
 
     void closed(Connection connection) {
         sessions.connectionChanged();
+        if (connection.hasSession() && !connection.closesSession()) {
+            sessions.connectionLost();
+        }
         if (isServing()) {
             sessions.refused().closed(connection);
         }

@@ -3,6 +3,8 @@ package org.lockstep.server;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.server.admin.Version;
 import org.lockstep.server.config.AdminConfig;
 import org.lockstep.server.config.ServerConfig;
@@ -20,7 +22,7 @@ final class Banner {
         // Test containers wait for ZooKeeper's words, here and in printAdminPort.
         InetSocketAddress address = server.clientAddress();
         LOG.info("Finished binding to port {}", address.getAddress().isAnyLocalAddress() ? "0.0.0.0/0.0.0.0:" + address.getPort() : address);
-        LOG.info("Lockstep {} {} ZooKeeper clients on {} ({} ms after JVM start)", Version.withCommit(), serves ? "serves" : "listens for",
+        Events.info(LOG, EventTag.PROCESS, "Lockstep {} {} ZooKeeper clients on {} ({} ms after JVM start)", Version.withCommit(), serves ? "serves" : "listens for",
                 server.clientAddress(), server.startMillis());
         String who = config.ensemble().standalone() ? "standalone server in view " + server.viewId()
                 : "server " + config.ensemble().myId() + " of an ensemble" + (serves ? "" : ": it starts serving once it has joined a view");

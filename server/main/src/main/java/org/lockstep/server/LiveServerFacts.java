@@ -16,6 +16,7 @@ import org.lockstep.ensemble.core.Role;
 import org.lockstep.frontend.Frontend;
 import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
+import org.lockstep.frontend.stats.SessionDetails;
 import org.lockstep.frontend.stats.TrafficCounts;
 import org.lockstep.node.host.Backend;
 import org.lockstep.replica.Replica;
@@ -198,8 +199,23 @@ final class LiveServerFacts implements ServerFacts {
     }
 
     @Override
-    public List<String> ephemeralsOf(long sessionId) {
-        return List.copyOf(state.ephemeralsOf(sessionId));
+    public long[] sessionIds() {
+        return desk.sessions().directory().ids();
+    }
+
+    @Override
+    public SessionDetails sessionDetails(long sessionId) {
+        return desk.sessions().directory().describe(sessionId);
+    }
+
+    @Override
+    public List<SessionDetails> endedSessions() {
+        return desk.sessions().directory().ended();
+    }
+
+    @Override
+    public List<String> ephemeralsOf(long sessionId, int limit) {
+        return state.ephemeralsOf(sessionId).stream().limit(limit).toList();
     }
 
     @Override
@@ -298,6 +314,11 @@ final class LiveServerFacts implements ServerFacts {
     public Void tell(int serverId, byte[] note) {
         replica.notes().send(serverId, note);
         return null;
+    }
+
+    @Override
+    public boolean hears(int serverId) {
+        return replica.status().outages().hears(serverId);
     }
 
     @Override

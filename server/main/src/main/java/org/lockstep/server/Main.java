@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.LmdbLibrary;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
@@ -142,9 +144,9 @@ public final class Main {
             server.reload(ServerConfig.ofArguments(arguments));
         } catch (ConfigException e) {
             e.getMessage().lines().forEach(line -> LOG.error("{}", line));
-            LOG.error("Configuration refused: nothing has changed");
+            Events.error(LOG, EventTag.SETTINGS, "Configuration refused: nothing has changed");
         } catch (RuntimeException e) {
-            LOG.error("Configuration refused: it could not be reloaded", e);
+            Events.error(LOG, EventTag.SETTINGS, "Configuration refused: it could not be reloaded", e);
         }
     }
 
@@ -218,6 +220,7 @@ public final class Main {
         while (!predecessor.tryStop()) {
             LockSupport.park(); // a handover has begun, and will end the process
         }
+        Events.info(LOG, EventTag.PROCESS, "Stopping");
         ServiceManager.stopping();
         server.close();
         stopped.countDown();

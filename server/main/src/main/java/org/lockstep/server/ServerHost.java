@@ -12,6 +12,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.node.host.Closer;
 import org.lockstep.node.host.Host;
 import org.lockstep.node.host.MembershipFiles;
@@ -175,7 +177,7 @@ final class ServerHost implements Host, AutoCloseable {
         if (!closed) {
             platform().configChanged();
         }
-        change.lines().forEach(LOG::info);
+        change.lines().forEach(line -> Events.info(LOG, EventTag.SETTINGS, line));
     }
 
     /** Waits for {@link #ready}, or throws the failure that has come first. */

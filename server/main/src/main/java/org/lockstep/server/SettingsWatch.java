@@ -13,6 +13,8 @@ import org.lockstep.ensemble.core.ServerSettings.Activation;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.replica.Replica;
 import org.lockstep.server.admin.SettingsStatus;
 import org.lockstep.server.config.FeatureLevelConfig;
@@ -137,7 +139,9 @@ final class SettingsWatch {
             boolean refused = key.equals(Setting.KEEPER_EXTENSIONS.key())
                     && replica.state().keeperExtensions().isBlocked();
             if (!refused && !value.equals(before.asConfig().get(key))) {
-                LOG.info(
+                Events.info(
+                        LOG,
+                        EventTag.SETTINGS.withKey(key + "=" + value + " in view " + newest.viewId()),
                         "{}={} is now in force, was {}",
                         key,
                         value,
@@ -155,15 +159,20 @@ final class SettingsWatch {
 
     private void logLevel(int level) {
         FeatureLevelConfig configured = config.get().featureLevel();
+        EventTag tag = EventTag.SETTINGS.withKey("level " + level);
         if (level > configured.highest()) {
-            LOG.warn(
+            Events.warn(
+                    LOG,
+                    tag,
                     "Feature level {} is active and cannot be lowered: featureLevel={} has no effect",
                     level,
                     configured.highest());
         } else if (level == SharedSettings.LEVEL_MAX) {
-            LOG.info("Feature level {} is active", level);
+            Events.info(LOG, tag, "Feature level {} is active", level);
         } else if (configured.automatic()) {
-            LOG.info(
+            Events.info(
+                    LOG,
+                    tag,
                     "Feature level {} is active, so you can still go back to a release that supports it. The highest"
                             + " level that all servers allow, at most {}, is activated once every voter has run for"
                             + " {} s; featureLevel={} prevents that",
@@ -172,7 +181,9 @@ final class SettingsWatch {
                     configured.delayMillis() / 1000,
                     level);
         } else {
-            LOG.info(
+            Events.info(
+                    LOG,
+                    tag,
                     "Feature level {} is active. This server has featureLevel={}, so the level rises no higher than"
                             + " that; this release supports level {}",
                     level,

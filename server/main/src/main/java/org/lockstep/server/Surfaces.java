@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.lockstep.metrics.Events;
+import org.lockstep.metrics.RecentEvents;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ServerConfig;
@@ -15,6 +17,7 @@ import org.lockstep.server.config.Setting;
 import org.lockstep.server.http.AdminServer;
 import org.lockstep.server.jmx.JmxRegistry;
 import org.lockstep.server.tls.ServerTls;
+import org.lockstep.server.warmup.WarmUp;
 import org.lockstep.wire.TextFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,8 +30,17 @@ final class Surfaces implements Facts {
     private static final Logger LOG = LoggerFactory.getLogger(Surfaces.class);
 
     private final List<ServerTls> httpsPorts = new CopyOnWriteArrayList<>();
+    private final RecentEvents events = new RecentEvents(System::currentTimeMillis);
     private volatile LockstepServer server;
     private volatile BiConsumer<Integer, byte[]> noteListener = (serverId, note) -> { };
+
+    Surfaces() {
+        Events.setListener((tag, isWarning, text) -> {
+            if (!WarmUp.isScratchThread()) {
+                events.onEvent(tag, isWarning, text);
+            }
+        });
+    }
 
     /**
      * @param arguments the process's: the first may be the path of zoo.cfg
@@ -90,8 +102,13 @@ final class Surfaces implements Facts {
     }
 
     @Override
-    public void onNote(BiConsumer<Integer, byte[]> listener) {
-        noteListener = listener;
+    public synchronized void onNote(BiConsumer<Integer, byte[]> listener) {
+        noteListener = noteListener.andThen(listener);
+    }
+
+    @Override
+    public RecentEvents events() {
+        return events;
     }
 
     @Override

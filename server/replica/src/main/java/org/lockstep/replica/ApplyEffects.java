@@ -112,7 +112,7 @@ final class ApplyEffects implements Effect.Apply.Executor {
             own.beginMembership();
         }
         own.setMayStandBy(ViewRecord.allowsStandby(next) && next.voters().size() > 1);
-        view.begin(next, self());
+        view.begin(next, self(), current.core().pauses().millisBefore(next.viewId()));
         checkpoints.enter(next);
         catchUp.viewBegan(next);
     }

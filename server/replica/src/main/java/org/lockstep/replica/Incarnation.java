@@ -16,6 +16,8 @@ import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.replica.catchup.BaseTransfers;
 import org.lockstep.replica.catchup.FollowedCopy;
 import org.lockstep.replica.clock.ClockExchange;
@@ -425,7 +427,7 @@ final class Incarnation implements TransportListener, Effect.Families {
     @Override
     public void note(Effect.Note note) {
         if (note.isWarning()) {
-            LOG.warn("This server {}", note.text());
+            Events.warn(LOG, EventTag.PEER, "This server {}", note.text());
         } else {
             LOG.info("This server {}", note.text());
         }

@@ -168,10 +168,11 @@ final class BackupCommand extends Tool {
     }
 
     private Duration period(String text) {
-        if (!text.matches("[1-9][0-9]{0,8}[smhd]")) {
+        Duration period = Durations.parse(text);
+        if (period == null) {
             throw usageError("Invalid --rotate '" + text + "'; expected a duration such as 30s, 15m, 24h or 7d.");
         }
-        return Duration.parse((text.endsWith("d") ? "P" : "PT") + text);
+        return period;
     }
 
     private void validateRotation() {

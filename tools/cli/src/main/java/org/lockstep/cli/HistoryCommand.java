@@ -1,12 +1,7 @@
 package org.lockstep.cli;
 
-import java.io.IOException;
-import java.net.URI;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
-import org.lockstep.cli.connect.Connector;
-import org.lockstep.cli.history.HistoryResponse;
+import org.lockstep.cli.connect.AdminResponse;
 import org.lockstep.cli.history.HistoryText;
 import org.lockstep.server.history.HistorySearch;
 import org.lockstep.wire.ClientText;
@@ -31,8 +26,6 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"Znodes that ACLs protect need a password.", Tool.TLS_HELP})
 final class HistoryCommand extends Tool {
-    private static final List<String> FORMATS = List.of("table", "json");
-
     @Parameters(
             index = "0",
             paramLabel = "PATH",
@@ -54,25 +47,27 @@ final class HistoryCommand extends Tool {
             description = "Show at most COUNT changes (default: ${DEFAULT-VALUE}).")
     private int limit = HistorySearch.DEFAULT_LIMIT;
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            description = "table (the default) or json.")
-    private String format = "table";
+    @Mixin
+    private OutputOption output;
 
     @Override
     int run() {
         validate();
+        boolean isJson = output.isJson(this);
         String user = optionalUser(credentials);
-        Connector connector = connector(target.configFile(server));
-        for (AdminAddress admin : target.adminServers(server, this, connector, user != null)) {
-            HistoryResponse history = fetch(connector, admin, user);
-            if (history != null) {
-                print(history, user);
-                return 0;
-            }
+        String request = "/page/history?path=" + AdminPages.encode(path) + "&limit=" + limit;
+        AdminResponse history =
+                new AdminPages(this, target, server, user).fetch(request, "changes", "history", this::warn);
+        if (history == null) {
+            return 1;
         }
-        return 1;
+        if (isJson) {
+            out().println(history.json());
+        } else {
+            HistoryText.table(history.fields()).forEach(out()::println);
+            HistoryText.notes(history.fields(), user).forEach(err()::println);
+        }
+        return 0;
     }
 
     private void validate() {
@@ -81,33 +76,6 @@ final class HistoryCommand extends Tool {
         }
         if (limit < 1 || limit > HistorySearch.LIMIT_MAX) {
             throw usageError("--limit must be from 1 to " + HistorySearch.LIMIT_MAX + ".");
-        }
-        if (!FORMATS.contains(format)) {
-            throw usageError(UsageErrors.unknown("output format", format, FORMATS));
-        }
-    }
-
-    /** Reports a failure and returns null. */
-    private @Nullable HistoryResponse fetch(Connector connector, AdminAddress admin, @Nullable String user) {
-        String problem;
-        try {
-            URI url = URI.create(admin.url() + HistoryResponse.request(path, limit));
-            return HistoryResponse.fetch(connector, url, user);
-        } catch (HistoryResponse.RefusedException e) {
-            problem = e.getMessage();
-        } catch (IOException e) {
-            problem = admin.explain(e);
-        }
-        warn(ClientText.inOneLine("cannot query " + admin + ": " + problem));
-        return null;
-    }
-
-    private void print(HistoryResponse history, @Nullable String user) {
-        if (format.equals("json")) {
-            out().println(history.json());
-        } else {
-            HistoryText.table(history).forEach(out()::println);
-            HistoryText.notes(history, user).forEach(err()::println);
         }
     }
 }

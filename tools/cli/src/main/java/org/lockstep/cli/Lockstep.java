@@ -25,6 +25,8 @@ import picocli.CommandLine.HelpCommand;
             ScriptCommand.Cli.class,
             StatusCommand.class,
             TopCommand.class,
+            EventsCommand.class,
+            SessionsCommand.class,
             HistoryCommand.class,
             ScriptCommand.Doctor.class,
             RdmaTestCommand.class,

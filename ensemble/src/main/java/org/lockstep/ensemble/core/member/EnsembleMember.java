@@ -98,6 +98,10 @@ public final class EnsembleMember {
         return lifecycle.stall();
     }
 
+    public WritePauses pauses() {
+        return lifecycle.pauses();
+    }
+
     /** Whether this process certainly is in the newest view at the time {@code nowNanos} of {@link #tick}'s clock: it may read. */
     public boolean mayRead(long nowNanos) {
         return lifecycle.active() != null && context.leases.mayRead(nowNanos);

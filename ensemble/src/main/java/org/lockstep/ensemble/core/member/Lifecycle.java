@@ -137,6 +137,10 @@ final class Lifecycle {
         return isRunning() ? stall.cause(isInstalling(), decidedViewId()) : null;
     }
 
+    WritePauses pauses() {
+        return stall.pauses();
+    }
+
     /** False before the first tick, and after an exclusion. */
     boolean isRunning() {
         return handler != RoleHandler.IDLE;

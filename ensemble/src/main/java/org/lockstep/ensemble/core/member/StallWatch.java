@@ -26,6 +26,7 @@ final class StallWatch {
 
     private final Context context;
     private final StallTimer stall;
+    private final WritePauses pauses = new WritePauses();
     private @Nullable ActiveView view;
     private @Nullable HealthMonitor monitor;
     private long delivered;
@@ -39,6 +40,13 @@ final class StallWatch {
 
     /** Both are null if this process has left the view. */
     void watch(@Nullable ActiveView begun, @Nullable HealthMonitor itsMonitor) {
+        if (view != null
+                && begun != null
+                && begun.record().viewId() == view.record().viewId() + 1) {
+            pauses.paused(view.wedgedAt());
+            pauses.viewChanged(begun.record().viewId(), context.now);
+        }
+        pauses.forget();
         view = begun;
         monitor = itsMonitor;
         delivered = Order.NONE;
@@ -61,6 +69,7 @@ final class StallWatch {
             for (int rank = 0; rank < active.record().members().size(); rank++) {
                 sinceProgress = Math.max(sinceProgress, silenceOf(active, rank));
             }
+            measurePause(active, sinceProgress);
             if (active.sequencer().delivered() != delivered) {
                 delivered = active.sequencer().delivered();
                 sinceProgress = 0;
@@ -72,6 +81,27 @@ final class StallWatch {
             stall.limitTo(sinceProgress);
             progressedSinceDecision = true;
         }
+    }
+
+    /** @param silenceNanos the longest of any member; {@code Long.MAX_VALUE} during an install and a view's start */
+    private void measurePause(ActiveView active, long silenceNanos) {
+        long limitNanos = context.options.failureTimeoutNanos();
+        if (active.isWedged()) {
+            return; // the pause lasts until the next view, whatever this one still delivers
+        }
+        if (active.sequencer().delivered() != delivered) {
+            pauses.resumed(context.now, limitNanos);
+        } else if (silenceNanos != Long.MAX_VALUE && silenceNanos > limitNanos / 2) {
+            pauses.paused(context.now - silenceNanos);
+        } else if (active.sequencer().firstPendingOrder() != Order.NONE) {
+            pauses.paused(context.now);
+        } else {
+            pauses.resumed(context.now, limitNanos);
+        }
+    }
+
+    WritePauses pauses() {
+        return pauses;
     }
 
     private long silenceOf(ActiveView active, int rank) {

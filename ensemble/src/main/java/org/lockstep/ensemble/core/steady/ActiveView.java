@@ -35,6 +35,7 @@ public final class ActiveView {
     private final long[] flushedHere;
     private final Consumer<Slot> deliver;
     private final OwnRow row;
+    private long wedgedAt = Long.MAX_VALUE;
     private long claim = -1;
     private long lastDataIndex = -1;
     private long heartbeat;
@@ -430,8 +431,14 @@ public final class ActiveView {
         }
     }
 
+    /** {@code Long.MAX_VALUE} until it is wedged. */
+    public long wedgedAt() {
+        return wedgedAt;
+    }
+
     /** Stops sending, receiving and securing in this view for good. What the log was given before still reports. */
     public void wedge() {
+        wedgedAt = wedged ? wedgedAt : context.now;
         wedged = true;
         row.changed();
     }

@@ -2,6 +2,7 @@ package org.lockstep.server.admin;
 
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.lockstep.metrics.RecentEvents;
 import org.lockstep.server.tls.ServerTls;
 
 /** The way from any thread to what the main event loop owns. */
@@ -20,6 +21,11 @@ public interface Facts {
 
     /** {@code listener} hears what other servers {@link ServerFacts#tell} this one, with their ids; on the main event loop. */
     void onNote(BiConsumer<Integer, byte[]> listener);
+
+    /** The events of this process. */
+    default RecentEvents events() {
+        return new RecentEvents(System::currentTimeMillis);
+    }
 
     /** Includes the certificates of an HTTPS port in the server's metrics. */
     default void watchExpiry(ServerTls port) {}

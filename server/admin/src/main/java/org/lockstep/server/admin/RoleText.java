@@ -3,6 +3,7 @@ package org.lockstep.server.admin;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.replica.view.RoleReport;
 import org.lockstep.wire.ClientText;
@@ -45,6 +46,17 @@ public final class RoleText {
                 .map(line -> ClientText.inOneLine(line.substring(prefix.length())))
                 .findFirst()
                 .orElse("");
+    }
+
+    /**
+     * The one word for a server's state, in {@code status} and on the page. A role that normally serves must not hide an
+     * outage.
+     *
+     * @param mode as {@link ServerFacts#shownMode}
+     */
+    public static String shownRole(String role, String mode) {
+        boolean serves = Set.of("leader", "follower", "observer", "standalone").contains(mode);
+        return serves || role.equals("waiting") || role.equals("catching up") ? role : mode;
     }
 
     /** The keys that JSON responses have. Those without a value are left out. */

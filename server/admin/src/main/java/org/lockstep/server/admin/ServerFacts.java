@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
+import org.lockstep.frontend.stats.SessionDetails;
 import org.lockstep.frontend.stats.TrafficCounts;
 import org.lockstep.replica.barriers.Exposure;
 import org.lockstep.replica.stats.ReplicaStats;
@@ -99,8 +100,22 @@ public interface ServerFacts {
     /** Every session of the ensemble, in the order of their ids. */
     List<SessionFacts> sessions();
 
+    /** The ids of the live sessions, in any order. */
+    long[] sessionIds();
+
+    /** Null unless the session lives. */
+    SessionDetails sessionDetails(long sessionId);
+
+    /** The sessions that have ended recently, in any order. */
+    List<SessionDetails> endedSessions();
+
     /** Paths of the ephemerals of a session, in any order; empty when it has none. */
-    List<String> ephemeralsOf(long sessionId);
+    default List<String> ephemeralsOf(long sessionId) {
+        return ephemeralsOf(sessionId, Integer.MAX_VALUE);
+    }
+
+    /** At most {@code limit} of them. */
+    List<String> ephemeralsOf(long sessionId, int limit);
 
     /** Every watch of the data table, grouped by path: ZooKeeper's {@code wch*} words show no others. */
     WatchCursor dataWatchesByPath();
@@ -153,6 +168,9 @@ public interface ServerFacts {
 
     /** Tells another server something, which its {@link Facts#onNote} hears; it may be lost. Returns null. */
     Void tell(int serverId, byte[] note);
+
+    /** Whether that server has recently sent this one anything. */
+    boolean hears(int serverId);
 
     /** Zeroes the counters of every connection. */
     void resetConnectionStats();

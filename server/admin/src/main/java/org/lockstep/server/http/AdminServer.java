@@ -73,6 +73,9 @@ public final class AdminServer {
     private OptionalInt openPages(AdminConfig config, Facts facts, String initialConfiguration) {
         Timeline timeline = new Timeline(facts).start();
         Members members = new Members(facts, timeline);
+        PeerQueries peers = new PeerQueries(facts);
+        EventsPage events = new EventsPage(facts, peers);
+        SessionsPage sessions = new SessionsPage(facts, peers, events);
         List<Command> commands = new ArrayList<>(new ServerCommands(initialConfiguration).all(members::freeBytesOfOthers));
         commands.addAll(ClientCommands.ALL);
         commands.addAll(EnsembleCommands.ALL);
@@ -82,7 +85,7 @@ public final class AdminServer {
                     config.tls() == null ? null
                             : new AdminTls(config, AdminConfig::tls, config.takesPlainText(), facts, timeline.thread()),
                     first(new CommandPages(facts, config.commandUrl(), commands)::answer, new HealthPages(facts)::answer,
-                            new ZnodePages(facts)::answer, new Page(facts, timeline, members)::answer));
+                            new ZnodePages(facts)::answer, events::answer, sessions::answer, new Page(facts, timeline, members)::answer));
         } catch (ConfigException e) {
             LOG.warn("The admin server is not started: {}", e.getMessage());
             return OptionalInt.empty();

@@ -1,6 +1,7 @@
 package org.lockstep.server.http;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 /**
  * What goes back: an HTTP status, a content type and the content.
@@ -26,6 +27,10 @@ record Answer(int status, String type, byte[] body, Download download) {
 
     static Answer json(int status, Object value) {
         return new Answer(status, "application/json", Json.bytes(value));
+    }
+
+    static Answer error(int status, String message) {
+        return json(status, Map.of("error", message));
     }
 
     static Answer html(String text) {

@@ -1,6 +1,5 @@
 package org.lockstep.server.http;
 
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -21,18 +20,18 @@ final class HistoryPage {
     static Answer answer(Facts facts, Query query, Identities caller) {
         String path = query.parameters().getOrDefault("path", "/");
         if (!Paths.isValid(path)) {
-            return error(400, "path must be a valid znode path, such as /app/config");
+            return Answer.error(400, "path must be a valid znode path, such as /app/config");
         }
         long limit = query.parameters().containsKey("limit") ? query.number("limit", 0) : HistorySearch.DEFAULT_LIMIT;
         if (limit < 1 || limit > HistorySearch.LIMIT_MAX) {
-            return error(400, "limit must be a number from 1 to " + HistorySearch.LIMIT_MAX);
+            return Answer.error(400, "limit must be a number from 1 to " + HistorySearch.LIMIT_MAX);
         }
         History history = HistorySearch.run(facts, path, (int) limit, caller);
         if (history != null) {
             return Answer.json(200, history.toMap());
         }
         String reason = facts.ask(HistoryPage::whyJournalIsOff);
-        return reason == null ? error(503, CommandPages.NOT_SERVING) : error(409, reason);
+        return reason == null ? Answer.error(503, CommandPages.NOT_SERVING) : Answer.error(409, reason);
     }
 
     private static @Nullable String whyJournalIsOff(ServerFacts server) {
@@ -44,9 +43,5 @@ final class HistoryPage {
                 ? "the history needs feature level " + SharedSettings.LEVEL_TABLES + ", but level " + level
                         + " is in force; see docs/upgrading.md"
                 : "the event journal is off; set eventJournalBytes above 0 on every voter and reload";
-    }
-
-    private static Answer error(int status, String message) {
-        return Answer.json(status, Map.of("error", message));
     }
 }

@@ -57,14 +57,16 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
      * @param answers where {@code pages} may wait
      * @param readiness where nobody else waits than who asks whether the server is ready
      * @param balancers for their probes, which must be answered while a plain one waits for a stalled main loop
+     * @param lookups for what waits for other servers
      * @param downloads where what is too large for memory is made
      */
-    record Workers(Executor answers, Executor readiness, Executor balancers, Executor listings, Executor downloads) {
+    record Workers(Executor answers, Executor readiness, Executor balancers, Executor listings, Executor lookups, Executor downloads) {
         /** Probes decide whether a server is restarted: theirs must not wait for what others ask. */
         private Executor of(Query query) {
             return switch (query == null ? "" : query.path()) {
                 case HealthPages.LIVE -> Runnable::run; // which takes no time
                 case HealthPages.READY -> HealthPages.isOfBalancer(query) ? balancers : readiness;
+                case EventsPage.URL, SessionsPage.URL -> lookups;
                 default -> answers;
             };
         }

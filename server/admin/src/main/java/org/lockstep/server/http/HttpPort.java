@@ -43,6 +43,7 @@ final class HttpPort {
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("lockstep-balancer", true));
     private final ExecutorService listings =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("lockstep-listing", true));
+    private final ExecutorService lookups = Executors.newFixedThreadPool(2, new DefaultThreadFactory("lockstep-lookup", true));
     /** Not at a low priority: on a busy machine, backups would time out. */
     private final ExecutorService downloads =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("lockstep-download", true));
@@ -65,7 +66,7 @@ final class HttpPort {
      */
     int open(String host, int port, int idleTimeoutMillis, Consumer<Channel> tls,
             Predicate<String> takesLarge, Function<Query, Answer> pages) throws IOException {
-        HttpExchange.Workers workers = new HttpExchange.Workers(answers, readiness, balancers, listings, downloads);
+        HttpExchange.Workers workers = new HttpExchange.Workers(answers, readiness, balancers, listings, lookups, downloads);
         ChannelFuture bound = new ServerBootstrap().group(sockets).channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childHandler(new ChannelInitializer<>() {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,6 +33,17 @@ public final class Json {
             throw new UncheckedIOException("unexpected I/O error on an in-memory buffer", e);
         }
         return out.toByteArray();
+    }
+
+    /** Without line breaks, and without characters that a terminal could take for commands. */
+    public static String line(Object value) {
+        StringWriter out = new StringWriter();
+        try (JsonGenerator json = FACTORY.createGenerator(out).setHighestNonEscapedChar('~')) {
+            write(json, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException("unexpected I/O error on an in-memory buffer", e);
+        }
+        return out.toString();
     }
 
     /**

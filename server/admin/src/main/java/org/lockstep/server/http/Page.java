@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.lockstep.server.admin.Facts;
 
-/** The pages for people, at {@code /} and {@code /znodes}. The files never change: scripts ask for what is shown. */
+/** The pages for people, at {@code /}, {@code /znodes} and {@code /sessions}. The files never change: scripts ask for what is shown. */
 final class Page {
     private final Map<String, Answer> files = Map.of(
             "/", file("page.html", "text/html; charset=utf-8"),
@@ -15,7 +15,11 @@ final class Page {
             "/element.js", file("element.js", "text/javascript; charset=utf-8"),
             "/page.js", file("page.js", "text/javascript; charset=utf-8"),
             "/znodes", file("znodes.html", "text/html; charset=utf-8"),
-            "/znodes.js", file("znodes.js", "text/javascript; charset=utf-8"));
+            "/znodes.js", file("znodes.js", "text/javascript; charset=utf-8"),
+            "/events.js", file("events.js", "text/javascript; charset=utf-8"),
+            "/sign-in.js", file("sign-in.js", "text/javascript; charset=utf-8"),
+            "/sessions", file("sessions.html", "text/html; charset=utf-8"),
+            "/sessions.js", file("sessions.js", "text/javascript; charset=utf-8"));
     private final Facts facts;
     private final Timeline timeline;
     private final Members members;

@@ -11,3 +11,13 @@ function element(name, attributes = {}, ...children) {
     made.append(...children);
     return made;
 }
+
+/** What follows the # in the page's address. If it was mistyped, it is taken as it is. */
+function addressedText() {
+    const hash = location.hash.slice(1);
+    try {
+        return decodeURI(hash);
+    } catch {
+        return hash;
+    }
+}

@@ -8,6 +8,10 @@ const ASK_MILLIS = 1000;
 const BUSY_PATHS = 8;
 const BUSY_OTHERS = 5;
 const ANSWER_MILLIS_MAX = 5000;
+/** Covers clocks that differ, and answers that are late. */
+const EVENT_OVERLAP_MILLIS = 60000;
+const EVENTS_MAX = 2000;
+const OUTAGE_MILLIS_MIN = 1000;
 const REQUESTS = ['reads', 'writes'];
 /** What a write is doing, and what to check if that is slow. */
 const STAGES = {
@@ -20,18 +24,26 @@ const STAGES = {
     'log.flush': ['One fsync of the log', 'this server’s disk'],
 };
 /** The JSON has ZooKeeper's modes, for monitors. The page uses the words of 'lockstep status'. */
-const ROLES = {leader: 'member', follower: 'member', missing: 'down'};
+const ROLES = {leader: 'member', follower: 'member', missing: 'down', suspected: 'not answering', 'disk full': 'waiting',
+    unknown: 'unchecked'};
 /** Any other reason for a standby needs attention. */
 const HEALTHY_STANDBYS = ['pinned', 'distant'];
 const STATES = {
-    'leader': 'good', 'follower': 'good', 'observer': 'good', 'standby': 'good', 'standalone': 'good', 'catching up': 'warn',
-    'read-only': 'warn', 'suspected': 'bad', 'missing': 'bad', 'disk full': 'bad', 'not serving': 'bad', 'unknown': 'dim',
+    'member': 'good', 'observer': 'good', 'guest': 'good', 'standby': 'good', 'standalone': 'good', 'installing': 'good',
+    'catching up': 'warn', 'read-only': 'warn', 'waiting': 'bad', 'not answering': 'bad', 'down': 'bad', 'not serving': 'bad',
+    'unchecked': 'dim',
 };
 
 const ANSWERS = {yes: {text: 'Yes', kind: 'good'}, pause: {text: 'With a pause', kind: 'warn'}, no: {text: 'No', kind: 'bad'}};
 
 let samples = [];
 let pointedSeconds = null;
+/** Oldest first. */
+let events = [];
+let eventsSince = 0;
+/** What each server says about itself, by id. */
+let reports = new Map();
+let ownId = null;
 
 const whole = new Intl.NumberFormat('en', {maximumFractionDigits: 0});
 const short = new Intl.NumberFormat('en', {maximumSignificantDigits: 3});
@@ -55,8 +67,11 @@ function latency(micros) {
 
 // --- the ensemble, and this server
 
-function roleOf(state) {
-    return ROLES[state] ?? state;
+/** A server knows its state best. Without its report, the view tells. Either can be a second older than the other. */
+function roleOf(server) {
+    const report = reports.get(server.id);
+    const isOutdated = report?.ready && (server.standby || ['missing', 'not serving'].includes(server.state));
+    return report?.state && !isOutdated ? report.state : ROLES[server.state] ?? server.state;
 }
 
 function isUnhealthyStandby(server) {
@@ -71,17 +86,16 @@ function showState(text, kind) {
 
 /** An observer only knows the members of the view, so it judges any other server by whether that server reports metrics. */
 function isUnavailable(server) {
-    return server.state === 'unknown' ? !server.figures : STATES[server.state] !== 'good';
+    return roleOf(server) === 'unchecked' ? !server.figures : STATES[roleOf(server)] !== 'good';
 }
 
 /** The badge and the frame around the view are green only while every configured server is healthy. */
 function showHealth(status) {
     const servers = status.servers ?? [];
     const unavailable = servers.filter(isUnavailable).length;
-    const mode = status.mode ?? 'starting';
     const degraded = unavailable > 0 || servers.some(isUnhealthyStandby);
-    const kind = STATES[mode] ?? 'warn';
-    const role = roleOf(servers.find(server => server.id === status.id)?.state ?? mode);
+    const role = roleOf(servers.find(server => server.id === status.id) ?? {id: status.id, state: status.mode ?? 'starting'});
+    const kind = STATES[role] ?? 'warn';
     document.body.classList.toggle('degraded', degraded);
     if (kind === 'good' && unavailable > 0) {
         showState(role + ' · ' + unavailable + ' of ' + servers.length + ' servers unavailable', 'warn');
@@ -107,15 +121,31 @@ function serverFigures(figures) {
     ];
 }
 
+/** Since when and why a server is out, what to do, its version, and a certificate that is about to expire. */
+function serverNotes(server) {
+    const role = roleOf(server);
+    const report = reports.get(server.id) ?? {};
+    const isOut = role === 'standby' || STATES[role] !== 'good';
+    const current = isOut && report.state === role ? report : {};
+    const why = role === 'standby' && server.standby ? server.standby.why : current.cause;
+    const notes = [
+        [why && (role === 'down' ? why : 'because ' + why), 'why dim'],
+        [current.since && 'since ' + clockTime(current.since), 'since dim'],
+        [role === 'down' ? 'Start it, or check its host and network.' : current.next_step, 'step'],
+        [report.certificate_expiry && 'A certificate ' + (report.certificate_expiry < Date.now() ? 'expired' : 'expires') + ' at '
+            + new Date(report.certificate_expiry).toLocaleString() + '.', 'certificate warn'],
+        [report.version && 'version ' + report.version, 'version dim'],
+    ];
+    return notes.filter(([text]) => text).map(([text, kind]) => element('span', {class: 'note ' + kind}, text));
+}
+
 function serverTile(server, own) {
     const name = element('b', {}, String(server.id));
-    const kind = isUnhealthyStandby(server) ? 'warn' : STATES[server.state] ?? 'dim';
+    const kind = isUnhealthyStandby(server) ? 'warn' : STATES[roleOf(server)] ?? 'dim';
     const tile = element('div', {class: 'server' + (server.id === own ? ' self' : '')}, name,
         server.id === own ? element('small', {class: 'dim'}, 'this server') : '',
-        element('span', {}, server.host), element('span', {class: kind}, roleOf(server.state)));
-    if (server.standby) {
-        tile.append(element('span', {class: 'why dim'}, 'because ' + server.standby.why));
-    }
+        element('span', {}, server.host), element('span', {class: kind}, roleOf(server)));
+    tile.append(...serverNotes(server));
     if (server.figures) {
         tile.append(element('dl', {}, ...serverFigures(server.figures).map(([title, value, kind]) =>
             element('div', {}, element('dt', {}, title), element('dd', {class: kind ?? ''}, value)))));
@@ -220,7 +250,7 @@ function chart(...lines) {
     svg.setAttribute('class', 'chart');
     svg.setAttribute('viewBox', '0 0 ' + SECONDS + ' 100');
     svg.setAttribute('preserveAspectRatio', 'none');
-    for (const line of ['grid', ...lines, 'rule']) {
+    for (const line of ['outages', 'grid', 'marks', ...lines, 'rule']) {
         const path = document.createElementNS('http://www.w3.org/2000/svg', 'path');
         path.setAttribute('class', line);
         svg.append(path);
@@ -254,7 +284,20 @@ function draw(svg, line, heights) {
     svg.querySelector('.' + line).setAttribute('d', path);
 }
 
-function drawRule(svg) {
+/** The times without a commit, as [from, to]. The last lasts until now if this server cannot commit a write. */
+function outages() {
+    const own = reports.get(ownId);
+    return [...events.filter(event => event.pause_ms).map(event => [event.time - event.pause_ms, event.time]),
+        ...(own && !own.ready ? [[own.since, samples.at(-1).time]] : [])];
+}
+
+function drawMarks(svg) {
+    const start = samples.at(-1).time - SECONDS * 1000;
+    const x = time => Math.min(SECONDS, Math.max(0, time - start) / 1000).toFixed(1);
+    svg.querySelector('.outages').setAttribute('d',
+        outages().filter(([, to]) => to > start).map(([from, to]) => 'M' + x(from) + ' 0H' + x(to) + 'V100H' + x(from) + 'Z').join(''));
+    svg.querySelector('.marks').setAttribute('d',
+        events.filter(event => event.time > start).map(event => 'M' + x(event.time) + ' 0V7').join(''));
     svg.querySelector('.rule').setAttribute('d', pointedSeconds === null ? '' : 'M' + (SECONDS - pointedSeconds) + ' 0V100');
 }
 
@@ -297,7 +340,7 @@ function drawRates(now) {
     draw(charts.rates, 'first', samples.map(sample => sample.reads.rate / top));
     draw(charts.rates, 'second', samples.map(sample => sample.writes.rate / top));
     charts.rates.querySelector('.grid').setAttribute('d', 'M0 4H' + SECONDS + 'M0 50H' + SECONDS);
-    drawRule(charts.rates);
+    drawMarks(charts.rates);
     byId('scale').textContent = 'scale: 0 to ' + whole.format(top);
     charts.reads.textContent = whole.format(now.reads.rate);
     charts.writes.textContent = whole.format(now.writes.rate);
@@ -317,7 +360,7 @@ function drawLatencies(rows, now) {
         draw(row.chart, 'second', samples.map(sample => height(sample[row.name].p99)));
         row.chart.querySelector('.grid').setAttribute('d', grid);
         row.ticks.replaceChildren(...ticks.map(micros => element('span', {}, latency(micros))));
-        drawRule(row.chart);
+        drawMarks(row.chart);
         row.p50.textContent = latency(now[row.name].p50);
         row.p99.textContent = latency(now[row.name].p99);
     }
@@ -351,6 +394,30 @@ function takeSamples(names, fresh) {
     drawSamples();
 }
 
+// --- events
+
+function showOutage(nowMillis) {
+    const last = events.findLast(event => event.pause_ms >= OUTAGE_MILLIS_MIN && event.time > nowMillis - SECONDS * 1000);
+    byId('outage').textContent = last ? 'No write could commit for ' + latency(1000 * last.pause_ms) + ', until ' + clockTime(last.time) + '.' : '';
+}
+
+function takeEvents(answer) {
+    const known = new Set(events.map(event => event.id));
+    const byEventId = new Map([...events, ...answer.events].map(event => [event.id, event]));
+    const changed = answer.events.some(event => !known.has(event.id))
+        || events.some(event => byEventId.get(event.id).text !== event.text);
+    events = [...byEventId.values()].sort((a, b) => a.time - b.time).slice(-EVENTS_MAX);
+    reports = new Map(answer.servers.map(server => [server.id, server]));
+    if (answer.missing.length === 0) { // a missing server may return with older events
+        eventsSince = answer.time - EVENT_OVERLAP_MILLIS;
+    }
+    if (changed) {
+        byId('events').replaceChildren(...events.map(eventItem).reverse());
+    }
+    byId('event-gaps').textContent = eventGaps(answer.servers, 0);
+    showOutage(answer.time);
+}
+
 // --- asking
 
 async function ask(path) {
@@ -366,6 +433,7 @@ async function look() {
         try {
             const status = await ask('page/status?after=' + (samples.at(-1)?.time ?? 0));
             document.body.classList.remove('old');
+            ownId = status.id;
             showHealth(status);
             byId('who').textContent = location.host + (status.client_port > 0 ? ', client port ' + status.client_port : '')
                 + (status.secure_client_port > 0 ? ', TLS client port ' + status.secure_client_port : '');
@@ -383,4 +451,18 @@ async function look() {
     setTimeout(look, ASK_MILLIS);
 }
 
+/** Separate, because it waits for the other servers. */
+async function lookAtEvents() {
+    if (!document.hidden) {
+        try {
+            takeEvents(await ask('page/events?since=' + eventsSince));
+        } catch (failure) {
+            reports = new Map();
+            byId('event-gaps').textContent = 'This list is out of date, because the server has not sent its events.';
+        }
+    }
+    setTimeout(lookAtEvents, ASK_MILLIS);
+}
+
 look();
+lookAtEvents();

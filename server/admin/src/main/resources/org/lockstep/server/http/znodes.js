@@ -7,23 +7,11 @@ const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{[]\s*[}\]]|[{}[\],:]|[^\s{}[\],:]
 /** Without a limit, the indentation of deeply nested data would take gigabytes. */
 const JSON_INDENT_LEVELS_MAX = 32;
 
-/** Kept as long as the page is open, and nowhere else. */
-let authorization = null;
 let shown = null;
 /** Counts what was asked for: an answer that comes late must not stand below the name of another node. */
 let looks = 0;
 /** For each expanded tree item, the promise of its first page of children. */
 const loading = new WeakMap();
-
-async function request(url, parameters) {
-    const headers = authorization ? {Authorization: authorization} : {};
-    const response = await fetch(url + '?' + new URLSearchParams(parameters), {headers});
-    const answer = await response.json();
-    if (!response.ok) {
-        throw new Error(answer.error);
-    }
-    return answer;
-}
 
 const ask = (path, after = '') => request('page/znode', {path, after});
 
@@ -183,11 +171,24 @@ function showData() {
 }
 
 function pairs(entries) {
-    return entries.map(([name, value]) => element('div', {}, element('dt', {}, name), element('dd', {}, String(value))));
+    return entries.map(([name, value]) => element('div', {}, element('dt', {}, name), element('dd', {}, value)));
+}
+
+const sessionLink = (find, text) => element('a', {href: 'sessions#' + encodeURI(find)}, text);
+
+function statValue(name, value, path) {
+    if (name === 'ephemeralOwner' && value !== '0x0') {
+        return sessionLink(value, value);
+    }
+    if (name === 'numChildren' && value > 0) {
+        return element('span', {}, value + ' (', sessionLink(path, 'owners'), ')');
+    }
+    return TIMES.includes(name) ? new Date(value).toLocaleString() : value;
 }
 
 function changeRow(change) {
-    const cells = [new Date(change.time).toLocaleString(), change.zxid, change.change, change.by,
+    const cells = [new Date(change.time).toLocaleString(), change.zxid, change.change,
+        change.session ? sessionLink(change.session, change.by) : change.by,
         element('a', {href: '#' + encodeURI(change.path)}, change.path)];
     return element('tr', {}, ...cells.map(cell => element('td', {}, cell)));
 }
@@ -215,15 +216,7 @@ async function showHistory(path, look) {
     }
 }
 
-/** What the address names; one that was mistyped is taken as it is. */
-function addressed() {
-    const hash = location.hash.slice(1) || '/';
-    try {
-        return decodeURI(hash);
-    } catch {
-        return hash;
-    }
-}
+const addressed = () => addressedText() || '/';
 
 async function show() {
     const look = ++looks;
@@ -243,7 +236,7 @@ async function show() {
         byId('acl').replaceChildren(...pairs(shown.acl ? shown.acl.map(entry => [entry.scheme + ':' + entry.id, entry.perms])
             : [['', 'Not allowed.']]));
         byId('stat').replaceChildren(...pairs(Object.entries(shown.stat ?? {}).map(([name, value]) =>
-            [name, TIMES.includes(name) ? new Date(value).toLocaleString() : value])));
+            [name, statValue(name, value, path)])));
     }
     showHistory(path, look);
 }
@@ -255,13 +248,8 @@ function showTree() {
 }
 
 byId('form').addEventListener('change', showData);
-byId('sign').addEventListener('submit', event => {
-    event.preventDefault();
-    const user = byId('user').value;
-    const proof = new TextEncoder().encode(user + ':' + byId('password').value);
-    authorization = user ? 'Basic ' + btoa(String.fromCharCode(...proof)) : null;
-    byId('password').value = '';
-    byId('who').textContent = 'Browsing znodes ' + (user ? 'as ' + user : 'anonymously');
+onSignIn(who => {
+    byId('who').textContent = 'Browsing znodes ' + who;
     showTree();
     show();
 });

@@ -11,6 +11,7 @@ import java.util.Properties;
 import java.util.function.Consumer;
 import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
+import org.lockstep.frontend.stats.SessionDetails;
 import org.lockstep.frontend.stats.TrafficCounts;
 import org.lockstep.replica.barriers.Exposure;
 import org.lockstep.replica.stats.ReplicaStats;
@@ -162,7 +163,22 @@ public final class FakeServer implements ServerFacts {
     }
 
     @Override
-    public List<String> ephemeralsOf(long sessionId) {
+    public long[] sessionIds() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public SessionDetails sessionDetails(long sessionId) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<SessionDetails> endedSessions() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<String> ephemeralsOf(long sessionId, int limit) {
         return ephemerals.getOrDefault(sessionId, List.of());
     }
 
@@ -278,6 +294,11 @@ public final class FakeServer implements ServerFacts {
     @Override
     public Void tell(int serverId, byte[] note) {
         return null;
+    }
+
+    @Override
+    public boolean hears(int serverId) {
+        return false;
     }
 
     @Override

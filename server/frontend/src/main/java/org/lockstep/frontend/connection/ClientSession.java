@@ -24,6 +24,9 @@ public interface ClientSession {
     /** Records that a request has arrived, or may have while the server was not reading. */
     void heard(long nowMillis);
 
+    /** Records that a request has certainly arrived, in the current burst. */
+    void requestArrived(FrontendClock clock);
+
     /** Records that a request was answered, apart from authentication and the restore of watches. */
     void answered(FrontendClock clock);
 

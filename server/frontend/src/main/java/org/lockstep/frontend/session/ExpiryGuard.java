@@ -11,6 +11,8 @@ import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.connection.Request;
 import org.lockstep.frontend.connection.Stage;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.replica.view.FreshReads;
 import org.lockstep.wire.door.Refusal;
 import org.slf4j.Logger;
@@ -149,7 +151,12 @@ public final class ExpiryGuard implements Stage {
             String reason = isMember
                     ? "Lost contact with a majority of the servers"
                     : "No longer following the log closely enough to serve";
-            LOG.warn("{}: closed the last {} connections, clients must reconnect to another server", reason, closed);
+            Events.warn(
+                    LOG,
+                    EventTag.CLIENTS,
+                    "{}: closed the last {} connections, clients must reconnect to another server",
+                    reason,
+                    closed);
         }
         return held > 0;
     }

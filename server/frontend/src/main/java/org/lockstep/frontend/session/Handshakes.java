@@ -208,7 +208,7 @@ public final class Handshakes {
         }
         if (state.wasEndingInSnapshot(sessionId) && !state.isFollower()) {
             connection.logClose(Refusal.SESSION_GONE, "its session was ending when the restored snapshot was taken");
-            expire(connection, sessionId);
+            expire(connection, sessionId, "it was ending when the restored snapshot was taken");
             return false;
         }
         boolean knowsAllSessions = sessions.isAlone() && !order.freshReads().isFollowed();
@@ -224,7 +224,7 @@ public final class Handshakes {
         LOG.warn(connection.channel.refused(Refusal.SESSION_GONE),
                 "Expiring session 0x{} of {}: its connections have been refused for a whole session timeout. Earlier log lines "
                 + "about this client give the reason", Long.toHexString(sessionId), connection.channel.remoteAddress());
-        expire(connection, sessionId);
+        expire(connection, sessionId, "its connections had been refused for a whole timeout");
     }
 
     private void expireAsLost(Connection connection, ConnectRequest request) {
@@ -232,13 +232,14 @@ public final class Handshakes {
         LOG.warn(connection.channel.refused(Refusal.LOST_WRITES),
                 "Expiring session 0x{}: its client has seen zxid 0x{}, which was lost in a power failure or a recovery, or because a volume "
                 + "lost data or was restored from a snapshot", Long.toHexString(sessionId), Long.toHexString(request.lastZxidSeen()));
-        expire(connection, sessionId); // sessions from before the loss are all known by now
+        // Sessions from before the loss are all known by now.
+        expire(connection, sessionId, "its client had seen writes that were lost");
     }
 
-    private void expire(Connection connection, long sessionId) {
+    private void expire(Connection connection, long sessionId, String reason) {
         sessions.dismiss(sessionId);
         if (state.hasSession(sessionId)) {
-            sessions.expire(sessionId, state.attach(sessionId), reply -> reportExpiry(connection, sessionId));
+            sessions.expire(sessionId, state.attach(sessionId), reason, reply -> reportExpiry(connection, sessionId));
         } else {
             connection.channel.refuseSession();
         }

@@ -9,6 +9,7 @@ import org.lockstep.frontend.connection.ClientSession;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.session.ReadOnlySessions.Origin;
+import org.lockstep.state.acl.Identities;
 
 /**
  * What one server knows about a session, from one attach to the next. A client that reconnects, here or elsewhere, ends
@@ -31,6 +32,10 @@ final class LocalSession implements ClientSession {
     private final @Nullable Origin readOnlyOrigin;
     /** By the monotonic clock. */
     long lastHeardMillis;
+    /** The wall clock at its client's last request. Unlike {@link #lastHeardMillis}, no outage moves it. */
+    long lastContactMillis;
+    /** Those of the connection that it has lost. */
+    Identities lastIdentities = Identities.NONE;
     /** See {@link #answered}. */
     long firstAnswerMillis = NEVER;
     /** The value of {@link #lastHeardMillis} when the session was due, but a late marker left its expiry in doubt. */
@@ -117,6 +122,12 @@ final class LocalSession implements ClientSession {
     }
 
     @Override
+    public void requestArrived(FrontendClock clock) {
+        heard(clock.burstMillis());
+        lastContactMillis = clock.wallMillis();
+    }
+
+    @Override
     public void answered(FrontendClock clock) {
         if (firstAnswerMillis == NEVER) {
             firstAnswerMillis = clock.burstMillis();
@@ -130,6 +141,7 @@ final class LocalSession implements ClientSession {
 
     @Override
     public void disconnected(Connection closed) {
+        lastIdentities = closed.identities();
         if (connection == closed) {
             connection = null;
         }
@@ -196,6 +208,7 @@ final class LocalSession implements ClientSession {
         }
         connection = newConnection;
         clientAddress = newConnection.channel.remoteAddress();
+        lastContactMillis = newConnection.channel.stats().establishedMillis;
         newConnection.setSession(this);
         return true;
     }

@@ -14,6 +14,8 @@ import org.lockstep.frontend.audit.AuditLog;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.replica.apply.Pending;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.view.EnsembleView;
@@ -21,6 +23,7 @@ import org.lockstep.replica.view.Outages;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.sessions.DiskLevel;
+import org.lockstep.state.sessions.Session;
 import org.lockstep.state.sessions.SessionListener;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.wire.ErrorCode;
@@ -87,6 +90,10 @@ public final class Sessions implements SessionListener {
     private final RefusedSessions refused;
     private final EarlyAnswers earlyAnswers;
     private final Renewals renewals;
+    private final SessionDirectory directory;
+    private final Wave disconnections =
+            new Wave(EventTag.CLIENTS, "{} clients lost their connection to this server within {} ms, without closing their sessions");
+    private final Wave expiries = new Wave(EventTag.EXPIRIES, "This server expired {} sessions within {} ms");
     private final long tickMillis;
     private final long idleTickMillis;
     private Outages outages = Outages.NONE;
@@ -131,6 +138,7 @@ public final class Sessions implements SessionListener {
         this.refused = new RefusedSessions(order, clock);
         this.earlyAnswers = new EarlyAnswers(order, this, options, clock);
         this.renewals = new Renewals(order, this, options.get().serverId(), clock, earlyAnswers::closeAbandoned);
+        this.directory = new SessionDirectory(state, guarded::get);
         order.setSessionReportListener(this::onNote);
     }
 
@@ -155,6 +163,10 @@ public final class Sessions implements SessionListener {
 
     public RefusedSessions refused() {
         return refused;
+    }
+
+    public SessionDirectory directory() {
+        return directory;
     }
 
     // ---- whose sessions
@@ -487,6 +499,16 @@ public final class Sessions implements SessionListener {
     }
 
     @Override
+    public void sessionEnded(Session session, boolean isExpiry, long timeMillis) {
+        directory.onEnd(session, isExpiry, timeMillis);
+    }
+
+    /** A connection with a session has closed, and its client had not asked for that. */
+    public void connectionLost() {
+        disconnections.add(clock.nowMillis());
+    }
+
+    @Override
     public void sessionClosed(long sessionId) {
         refused.forget(sessionId);
         LocalSession session = guarded.remove(sessionId);
@@ -570,6 +592,8 @@ public final class Sessions implements SessionListener {
         tickRequested = false;
         pauses.removeIf(pause -> settle(pause, now));
         earlyAnswers.tick();
+        disconnections.tick(now);
+        expiries.tick(now);
         if (view == null) {
             return;
         }
@@ -608,7 +632,7 @@ public final class Sessions implements SessionListener {
             return;
         }
         if (lateMillis > WORTH_A_WARNING_MILLIS) {
-            LOG.warn("This server was paused for {} ms. Clients that have disconnected meanwhile may lose their sessions", lateMillis);
+            Events.warn(LOG, EventTag.PROCESS, "This server was paused for {} ms. Clients that have disconnected meanwhile may lose their sessions", lateMillis);
         }
         stoodStill = true;
         long leftOutMillis = clock.advance(tickMillis); // the pause may have begun right after the last tick
@@ -737,7 +761,7 @@ public final class Sessions implements SessionListener {
         session.closing = true;
         sessionEnding(session.id); // the expiry may have to queue, and no later reply may promise the client more time
         Object address = session.wasConnectedHere() ? session.clientAddress : state.clientHost(session.id);
-        expire(session.id, session.attach, reply -> {
+        expire(session.id, session.attach, "the servers had no contact with its client for a whole timeout", reply -> {
             if (reply.err == ErrorCode.OK) { // several servers may ask, and only the first succeeds
                 LOG.info("Expiring session 0x{}: no contact for {} ms; its last address was {}", Long.toHexString(session.id),
                         session.timeoutMillis, address == null ? "not recorded" : address);
@@ -746,14 +770,12 @@ public final class Sessions implements SessionListener {
     }
 
     /** Orders the end of a session, unless its client comes again before that. */
-    public void expire(long sessionId, int attach) {
-        expire(sessionId, attach, reply -> { });
-    }
-
-    void expire(long sessionId, int attach, Pending done) {
+    public void expire(long sessionId, int attach, String reason, Pending done) {
         Pending applied = reply -> {
             if (reply.err == ErrorCode.OK) {
                 expiredCount++;
+                expiries.add(clock.nowMillis());
+                directory.explainExpiry(sessionId, reason);
             }
             done.onPlace(reply);
         };

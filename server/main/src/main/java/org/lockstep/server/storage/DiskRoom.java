@@ -15,6 +15,8 @@ import org.lockstep.files.FileSystemId;
 import org.lockstep.files.FreeBytes;
 import org.lockstep.files.ReserveFile;
 import org.lockstep.files.VolumeSizes;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.replica.disk.FlushWatch;
 import org.lockstep.replica.space.FreeSpace;
 import org.lockstep.replica.space.ReserveFileUse;
@@ -214,11 +216,11 @@ public final class DiskRoom implements WatchedDisk, AutoCloseable {
     private void logChange(DiskSpace before, DiskSpace now) {
         long freeMegabytes = now.leastBytes() / MEBIBYTE;
         if (now.isLow() && !before.isLow()) {
-            LOG.error("The disk is nearly full: {} MB free in {}. Free up disk space or delete znodes "
+            Events.error(LOG, EventTag.SPACE, "The disk is nearly full: {} MB free in {}. Free up disk space or delete znodes "
                     + "(diskReserveBytes={}; another {} MB are needed for merges and deletes)",
                     freeMegabytes, directories, now.reserveBytes(), now.claimedBytes() / MEBIBYTE);
         } else if (!now.isLow() && before.isLow()) {
-            LOG.info("Disk space has recovered, {} MB free", freeMegabytes);
+            Events.info(LOG, EventTag.SPACE, "Disk space has recovered, {} MB free", freeMegabytes);
         }
     }
 

@@ -214,6 +214,11 @@ public final class WarmUp {
         clients.callFrom(0, delete(prefix + 0));
     }
 
+    /** Whether the calling thread belongs to a scratch server. */
+    public static boolean isScratchThread() {
+        return IS_SCRATCH.get() != null;
+    }
+
     /** The scratch server's lines would be taken for those of the real one. Returns what ends the silence. */
     private static Runnable muteLog() {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
@@ -228,7 +233,7 @@ public final class WarmUp {
                     String format,
                     Object[] arguments,
                     Throwable cause) {
-                return IS_SCRATCH.get() == null ? FilterReply.NEUTRAL : FilterReply.DENY;
+                return isScratchThread() ? FilterReply.DENY : FilterReply.NEUTRAL;
             }
         };
         context.addTurboFilter(silence);

@@ -13,6 +13,8 @@ import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.ensemble.core.context.Obstacles;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.node.membership.ListSurvey.Verdict;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.view.EnsembleView;
@@ -197,7 +199,9 @@ public final class MembershipKeeper {
             pendingVersion = now.version();
             absentSinceNanos = nanos;
         } else if (inCharge && nanos - absentSinceNanos > ABSENT_NANOS_MAX) {
-            LOG.warn(
+            Events.warn(
+                    LOG,
+                    EventTag.MEMBERSHIP,
                     "Reconfig rolled back: no majority of the new voters responded within {} s. Start them, each with the"
                             + " current servers and itself in its configuration, and try again. A voter with a full disk"
                             + " does not count",

@@ -1,6 +1,8 @@
 package org.lockstep.node.membership;
 
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.node.host.MembershipFiles;
 import org.lockstep.node.host.NodeOptions;
 import org.lockstep.server.config.EnsembleConfig;
@@ -46,7 +48,12 @@ public final class MembershipReporter {
         boolean listed = membership.server(configured.myId()).isPresent();
         if (version != loggedVersion) {
             loggedVersion = version;
-            LOG.info("Membership version {} is in force: {}", Long.toHexString(version), membership.describe());
+            Events.info(
+                    LOG,
+                    EventTag.MEMBERSHIP.withKey(version),
+                    "Membership version {} is in force: {}",
+                    Long.toHexString(version),
+                    membership.describe());
             if (!listed) {
                 LOG.warn(
                         "Membership version {} does not include server {}. It serves clients without a vote."

@@ -18,7 +18,7 @@ public final class Notes {
     static final int BYTES_MAX = BulkSender.HEAD_BYTES_MAX - 1;
     /** No {@link BulkHead.Kind} has this number. */
     private static final byte MARK = -1;
-    /** The first byte of a note that holds a session report. Monitoring uses 0 and 1, and ignores other notes. */
+    /** The first byte of a note that holds a session report. Monitoring uses 0, 1, 4 and 5, and ignores other notes. */
     private static final byte SESSION_REPORT = 2;
     /** The first byte of a note in which a returning voter says how fast it catches up. */
     private static final byte CATCH_UP_RATE = 3;

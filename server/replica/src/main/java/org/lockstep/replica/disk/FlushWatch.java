@@ -5,6 +5,8 @@ import com.codahale.metrics.MetricRegistry;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.lockstep.ensemble.core.time.StallTimer;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +62,7 @@ public final class FlushWatch {
         long nanos = flush.nanos();
         if (!warned && nanos > thresholdNanos) {
             warned = true;
-            LOG.warn("fsync of the log has not finished after {} ms (fsync.warningthresholdms={}): the disk may be hung, and "
+            Events.warn(LOG, EventTag.FSYNC, "fsync of the log has not finished after {} ms (fsync.warningthresholdms={}): the disk may be hung, and "
                     + "requests that need it are blocked; check the disk and the kernel log",
                     TimeUnit.NANOSECONDS.toMillis(nanos),
                     thresholdMillis);
@@ -81,7 +83,7 @@ public final class FlushWatch {
     void took(long nanos) {
         if (nanos > thresholdNanos) {
             exceeded.inc();
-            LOG.warn("fsync of the log took {} ms (fsync.warningthresholdms={}), which delays clients; use a faster disk, or give "
+            Events.warn(LOG, EventTag.FSYNC, "fsync of the log took {} ms (fsync.warningthresholdms={}), which delays clients; use a faster disk, or give "
                     + "the log its own disk with dataLogDir", TimeUnit.NANOSECONDS.toMillis(nanos),
                     thresholdMillis);
         }

@@ -11,6 +11,8 @@ import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.replica.settings.ReplicaSettings;
 import org.lockstep.replica.space.DiskPlan.Limit;
 import org.lockstep.replica.space.DiskPlan.Recovery;
@@ -144,11 +146,17 @@ public final class LowDiskPolicy {
 
     private void logLimit(Limit before) {
         if (plan.limit().limitsAll() && !before.limitsAll()) {
-            LOG.warn("Requests that add data are refused while this server serves: its disk is nearly full, and no"
-                    + " majority with ample space can do without it. Reads and deletes still work");
+            Events.warn(
+                    LOG,
+                    EventTag.SPACE,
+                    "Requests that add data are refused while this server serves: its disk is nearly full, and no"
+                            + " majority with ample space can do without it. Reads and deletes still work");
         } else if (plan.limit().isLowWithoutLimit() && !before.isLowWithoutLimit()) {
-            LOG.warn("The other servers accept writes regardless of this server's nearly full disk. This server stays"
-                    + " outside the view, and stops serving clients if its space runs out");
+            Events.warn(
+                    LOG,
+                    EventTag.SPACE,
+                    "The other servers accept writes regardless of this server's nearly full disk. This server stays"
+                            + " outside the view, and stops serving clients if its space runs out");
         }
     }
 
@@ -189,7 +197,9 @@ public final class LowDiskPolicy {
             long availableBytes = plan.allowance().availableBytes(space);
             long neededBytes = availableBytes + plan.shortfallBytes();
             if (recovery.isStopped() && neededBytes > 0) {
-                LOG.warn(
+                Events.warn(
+                        LOG,
+                        EventTag.SPACE,
                         "Catching up needs about {} MB or more, and this disk can spare {} MB. Free up disk space, or"
                                 + " delete znodes",
                         neededBytes / MEBIBYTE + 1,
@@ -198,7 +208,9 @@ public final class LowDiskPolicy {
             settings.announce(STOPPED_KEY, Boolean.toString(recovery.isStopped()));
         }
         if (recovery == Recovery.BLOCKS_WRITES && before != Recovery.BLOCKS_WRITES) {
-            LOG.error(
+            Events.error(
+                    LOG,
+                    EventTag.SPACE,
                     "Writes need this server, but its disk has no space for what it has missed: it lacks about {} MB"
                             + " or more. If this lasts, start the missing voters, or free up space here",
                     (plan.shortfallBytes() - space.releasableBytes()) / MEBIBYTE + 1);

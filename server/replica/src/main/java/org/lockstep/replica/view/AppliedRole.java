@@ -5,6 +5,8 @@ import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.WaitReason;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,12 +38,14 @@ final class AppliedRole {
     void apply(Effect.RoleChanged change) {
         set(change.role(), change.cause());
         if (change.leavesView()) {
-            LOG.info(
+            Events.info(
+                    LOG,
+                    EventTag.ROLE,
                     "This server is standby from view {} on, and keeps its clients: {}",
                     change.decided().viewId(),
                     cause);
         } else if (role instanceof Role.Waiting waiting && waiting.reason() == WaitReason.FIRST_VIEW) {
-            LOG.info("This server is waiting for the first view: {}", cause);
+            Events.info(LOG, EventTag.ROLE, "This server is waiting for the first view: {}", cause);
         } else if (!(role instanceof Role.Installing || change.previous() instanceof Role.Installing)) {
             log(change.previous().servesClients() && !role.servesClients()); // a new view has its own line
         }
@@ -54,9 +58,10 @@ final class AppliedRole {
 
     private void logServing(ViewRecord view) {
         if (!role.isInView()) {
-            LOG.info("This server serves clients from outside view {}", view.viewId());
+            Events.info(LOG, EventTag.ROLE, "This server serves clients from outside view {}", view.viewId());
         } else if (view.voters().size() > 1) { // a standalone server says so when it has opened its port
-            LOG.info("This server serves ZooKeeper clients as a member of view {}", view.viewId());
+            Events.info(
+                    LOG, EventTag.ROLE, "This server serves ZooKeeper clients as a member of view {}", view.viewId());
         }
     }
 
@@ -81,9 +86,9 @@ final class AppliedRole {
         String text =
                 new RoleReport(role.label(), cause, role.nextStep(), role.servesClients()).sentences("This server");
         if (stoppedServing) {
-            LOG.warn(text);
+            Events.warn(LOG, EventTag.ROLE, text);
         } else {
-            LOG.info(text);
+            Events.info(LOG, EventTag.ROLE, text);
         }
     }
 }

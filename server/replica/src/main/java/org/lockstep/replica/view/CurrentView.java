@@ -8,6 +8,8 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.replica.apply.Applier;
 import org.lockstep.replica.barriers.Barriers;
 import org.lockstep.replica.settings.ReplicaSettings;
@@ -101,8 +103,14 @@ public final class CurrentView {
         return new Position(viewId, Long.MAX_VALUE, 0);
     }
 
-    /** A view begins with {@code self} as a member; its base is applied. A process that joins changes its role next. */
-    public void begin(ViewRecord next, MemberId self) {
+    /**
+     * A view begins with {@code self} as a member; its base is applied. A process that joins changes its role next.
+     *
+     * @param pauseMillis for how long no write had committed; 0 if that is unknown
+     */
+    public void begin(ViewRecord next, MemberId self, long pauseMillis) {
+        List<Integer> serverIds = serverIds(next);
+        List<Integer> lostIds = record() == null ? List.of() : serverIds(latest).stream().filter(id -> !serverIds.contains(id)).toList();
         settings.enter(next);
         barriers.release(endOf(next.viewId() - 1));
         applier.view(next);
@@ -110,11 +118,16 @@ public final class CurrentView {
         rank = next.rankOf(self);
         freshReads.viewBegan(next);
         changing = false;
-        LOG.info("View {} begins: servers {}, this is server {} of rank {}, because {}", next.viewId(),
-                next.members().stream().map(MemberId::serverId).toList(), self.serverId(), rank, role.cause());
+        Events.info(LOG, EventTag.VIEW.withKey(next.viewId()).withPause(pauseMillis).withLostServers(lostIds),
+                "View {} begins: servers {}, this is server {} of rank {}, because {}{}", next.viewId(), serverIds, self.serverId(), rank,
+                role.cause(), pauseMillis == 0 ? "" : ". Writes paused for about " + pauseMillis + " ms");
         if (role.get().isInView()) {
             announce(self);
         }
+    }
+
+    private static List<Integer> serverIds(ViewRecord view) {
+        return view.members().stream().map(MemberId::serverId).toList();
     }
 
     /** A view begins in what a member feeds this process, which is not in it. */

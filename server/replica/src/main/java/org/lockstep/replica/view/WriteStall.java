@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.metrics.EventTag;
+import org.lockstep.metrics.Events;
 import org.lockstep.replica.settings.ReplicaSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,7 +128,7 @@ public final class WriteStall implements Outages {
     public void tick(boolean isCold) {
         long now = nanoTime.getAsLong();
         if (isCold && !wasCold(now - COLD_WARNING_NANOS)) {
-            LOG.warn(coldReport().sentences("This server"));
+            Events.warn(LOG, EventTag.WRITES, coldReport().sentences("This server"));
         }
         coldAt = cold ? now : coldAt;
         cold = isCold;
@@ -139,6 +141,10 @@ public final class WriteStall implements Outages {
             settings.announce(HEALTHY_KEY, Boolean.toString(healthy));
         }
         announceStall();
+        long pauseMillis = current.core().pauses().takeLongPauseMillis();
+        if (pauseMillis > 0) {
+            Events.warn(LOG, EventTag.PAUSE.withPause(pauseMillis), "Writes paused for about {} ms", pauseMillis);
+        }
     }
 
     /** Announces and logs a stall that this server has noticed itself. */
@@ -149,9 +155,9 @@ public final class WriteStall implements Outages {
             return;
         }
         if (announced.isEmpty()) {
-            LOG.warn(reportOf(cause).sentences("This server"));
+            Events.warn(LOG, EventTag.WRITES, reportOf(cause).sentences("This server"));
         } else if (cause.isEmpty() && view.role().servesClients()) {
-            LOG.info("Writes can commit again");
+            Events.info(LOG, EventTag.WRITES, "Writes can commit again");
         }
         announced = cause;
         settings.announce(KEY, cause);

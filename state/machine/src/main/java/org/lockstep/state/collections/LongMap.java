@@ -64,15 +64,21 @@ public final class LongMap<V> {
 
     /** The keys in ascending order. */
     public long[] sortedKeys() {
-        long[] sorted = new long[size];
+        long[] sorted = keys();
+        Arrays.sort(sorted);
+        return sorted;
+    }
+
+    /** The keys in any order. */
+    public long[] keys() {
+        long[] all = new long[size];
         int n = 0;
         for (int i = 0; i < keys.length; i++) {
             if (values[i] != null) {
-                sorted[n++] = keys[i];
+                all[n++] = keys[i];
             }
         }
-        Arrays.sort(sorted);
-        return sorted;
+        return all;
     }
 
     private int slot(long key) {

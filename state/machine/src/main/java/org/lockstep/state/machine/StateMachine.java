@@ -64,6 +64,7 @@ import org.lockstep.state.watches.WatchRecord;
 import org.lockstep.state.watches.Watcher;
 import org.lockstep.state.watches.Watches;
 import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.Id;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
@@ -582,6 +583,25 @@ public final class StateMachine {
     public long highestVisibleZxid(long sessionId) {
         Session session = store.sessions.get(sessionId);
         return session == null ? Long.MAX_VALUE : session.highestVisibleZxid;
+    }
+
+    /** Null if there is no such session. The caller must not change it. */
+    public Session session(long sessionId) {
+        return store.sessions.get(sessionId);
+    }
+
+    /** Every session's id, in any order. */
+    public long[] sessionIds() {
+        return store.sessions.keys();
+    }
+
+    /** What {@code whoAmI} reports for one of a client's ids. */
+    public String userName(Identities identities, Id id) {
+        return local.userName(identities, id);
+    }
+
+    public long watchCountOf(Watcher watcher) {
+        return watches.countOf(watcher);
     }
 
     /** Hands out every session's id, in ascending order. */

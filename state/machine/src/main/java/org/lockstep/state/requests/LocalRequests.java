@@ -167,9 +167,13 @@ public final class LocalRequests {
     public int whoAmI(Identities identities, JuteWriter out) {
         out.writeInt(identities.ids().size());
         for (Id id : identities.ids()) {
-            String known = identities.userName(id);
-            out.writeString(id.scheme()).writeString(known == null ? access.userName(id) : known);
+            out.writeString(id.scheme()).writeString(userName(identities, id));
         }
         return ErrorCode.OK;
+    }
+
+    public String userName(Identities identities, Id id) {
+        String known = identities.userName(id);
+        return known == null ? access.userName(id) : known;
     }
 }

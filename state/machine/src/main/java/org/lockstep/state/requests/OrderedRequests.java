@@ -119,7 +119,7 @@ public final class OrderedRequests {
             reply.body.reset();
             tree.events.clear();
         } else if (command.opcode == OpCode.CLOSE_SESSION || command.opcode == OpCode.EXPIRE_SESSION) {
-            sessionWrites.announceClosed(command.sessionId);
+            sessionWrites.announceClosed(command.sessionId, command.opcode == OpCode.EXPIRE_SESSION);
         } else if (command.opcode == OpCode.ATTACH_SESSION || command.opcode == OpCode.CREATE_SESSION) {
             sessionWrites.announceAttached(command.sessionId, caller.identities());
         }
@@ -177,7 +177,7 @@ public final class OrderedRequests {
                 yield sessionWrites.create(sessionId, timeoutMillis, owner, options.supportsJournal() ? lastZxid : 0);
             }
             case ATTACH_SESSION -> sessionWrites.attach(sessionId, attach, in.readInt(), SessionOwner.read(in), out);
-            case CLOSE_SESSION, EXPIRE_SESSION -> sessionWrites.close(sessionId, attach, ++lastZxid, turn);
+            case CLOSE_SESSION, EXPIRE_SESSION -> sessionWrites.close(sessionId, attach, ++lastZxid, timeMillis, turn);
             case DELETE_EPHEMERALS -> sessionWrites.deleteEphemerals(sessionId, attach, in, ++lastZxid, turn);
             case REAP_NODE -> {
                 String path = paths.read(in);

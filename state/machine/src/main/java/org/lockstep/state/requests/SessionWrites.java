@@ -29,6 +29,9 @@ public final class SessionWrites {
     private final NodeStore store;
     private SessionListener listener = NOBODY;
     private SessionEnd ending;
+    /** The session of the latest close, and the time of that request. */
+    private Session closing;
+    private long closingMillis;
 
     SessionWrites(Tree tree) {
         this.tree = tree;
@@ -97,12 +100,14 @@ public final class SessionWrites {
     }
 
     /** May come to {@link Turn#UNFINISHED}: then {@link #goOnClosing} is to follow. */
-    int close(long sessionId, int attach, long zxid, Turn turn) {
+    int close(long sessionId, int attach, long zxid, long timeMillis, Turn turn) {
         Session session = store.sessions.get(sessionId);
         int err = checkAttach(session, attach);
         if (err != ErrorCode.OK) {
             return err;
         }
+        closing = session;
+        closingMillis = timeMillis;
         ending = new SessionEnd(tree, sessionId, session.takeEphemerals(), zxid, listener);
         return goOnClosing(sessionId, turn);
     }
@@ -191,7 +196,8 @@ public final class SessionWrites {
         listener.sessionAttached(sessionId, session.owner);
     }
 
-    void announceClosed(long sessionId) {
+    void announceClosed(long sessionId, boolean isExpiry) {
+        listener.sessionEnded(closing, isExpiry, closingMillis);
         listener.sessionClosed(sessionId);
     }
 }

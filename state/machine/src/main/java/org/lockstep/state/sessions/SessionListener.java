@@ -6,6 +6,9 @@ public interface SessionListener {
     /** The session and its ephemerals are gone; their watches have fired. */
     void sessionClosed(long sessionId);
 
+    /** Comes right before {@link #sessionClosed}, with the ensemble's time. */
+    default void sessionEnded(Session session, boolean isExpiry, long timeMillis) {}
+
     /** The session is about to lose its ephemerals in later requests, so its client must not be served any more. */
     default void sessionEnding(long sessionId) {}
 

@@ -165,6 +165,12 @@ public final class Watches {
         return state == null ? 0 : state.bytes;
     }
 
+    /** One connection's share of {@link #watchCount}. */
+    public long countOf(Watcher watcher) {
+        WatcherState state = watchers.get(watcher);
+        return state == null ? 0 : (long) state.dataWatches.size() + state.childWatches.size();
+    }
+
     /** By how much the watches exceed their limit; 0 while those of closed connections are still being dropped. */
     public long excessBytes() {
         return leaving.isEmpty() ? Math.max(0, bytes() - limits.hardLimit(ephemeralBytes.getAsLong())) : 0;

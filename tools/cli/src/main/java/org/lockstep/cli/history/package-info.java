@@ -1,2 +1,2 @@
-/** Fetches and formats the output of {@code lockstep history}. */
+/** The output of {@code lockstep events}, {@code sessions} and {@code history}. */
 package org.lockstep.cli.history;

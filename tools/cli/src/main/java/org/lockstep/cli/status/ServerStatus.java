@@ -97,10 +97,9 @@ record ServerStatus(
         return responded() || isHung() ? "not serving" : isUnchecked() ? "unchecked" : "down";
     }
 
-    /** The role, or the mode of a server that reports none. A role that normally serves must not hide an outage. */
+    /** The role, or the mode of a server that reports none. */
     String shownRole() {
-        return role().map(RoleReport::role)
-                .filter(role -> isServing() || isHung() || role.equals("waiting") || role.equals("catching up"))
+        return role().map(report -> isHung() ? report.role() : RoleText.shownRole(report.role(), mode()))
                 .orElse(mode());
     }
 

@@ -1,0 +1,55 @@
+package org.lockstep.ensemble.core.member;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Measures for how long no write could commit. Only a member can know that, because no write commits without it. It
+ * only informs operators.
+ */
+@NullMarked
+public final class WritePauses {
+    private static final long NONE = Long.MAX_VALUE;
+
+    private long sinceNanos = NONE;
+    private long longPauseNanos;
+    private long endedByViewId;
+    private long viewChangeNanos;
+
+    /** No write has been able to commit since then. */
+    void paused(long atNanos) {
+        sinceNanos = Math.min(sinceNanos, atNanos);
+    }
+
+    /** Writes commit in the same view again. A pause above {@code limitNanos} is long. */
+    void resumed(long nowNanos, long limitNanos) {
+        if (sinceNanos != NONE && nowNanos - sinceNanos > limitNanos) {
+            longPauseNanos = nowNanos - sinceNanos;
+        }
+        forget();
+    }
+
+    /** This view has begun, and this process was a member of the one before. */
+    void viewChanged(long viewId, long nowNanos) {
+        endedByViewId = viewId;
+        viewChangeNanos = sinceNanos == NONE ? 0 : nowNanos - sinceNanos;
+        forget();
+    }
+
+    void forget() {
+        sinceNanos = NONE;
+    }
+
+    /** The pause that this view has ended; 0 if it is unknown. */
+    public long millisBefore(long viewId) {
+        return viewId == endedByViewId ? Math.max(1, NANOSECONDS.toMillis(viewChangeNanos)) : 0;
+    }
+
+    /** The latest long pause that has ended without a view change; 0 if there was none since the last call. */
+    public long takeLongPauseMillis() {
+        long millis = NANOSECONDS.toMillis(longPauseNanos);
+        longPauseNanos = 0;
+        return millis;
+    }
+}

@@ -1,0 +1,2 @@
+/** Finds live and recently ended sessions: what one server knows, and how the answers of all are merged. */
+package org.lockstep.server.sessions;
