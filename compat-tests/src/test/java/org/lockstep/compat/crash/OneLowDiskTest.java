@@ -53,7 +53,6 @@ class OneLowDiskTest {
     private static final int VALUES_PER_MEGABYTE = 10;
     private static final int GROWTH_MEGABYTES = 120;
     private static final int QUEUE_MEGABYTES = 160;
-    private static final int LOG_OVERHEAD_MEGABYTES = 8;
     private static final int KEPT_MEGABYTES = 25;
     private static final int LOW_MEGABYTES = 50;
     private static final int EXHAUSTED_MEGABYTES = 14;
@@ -162,7 +161,7 @@ class OneLowDiskTest {
         assertTrue(lackedMegabytes < QUEUE_MEGABYTES / 2, sick::logTail);
 
         try (RandomAccessFile foreign = new RandomAccessFile(foreignFiles.get(0).toFile(), "rw")) {
-            foreign.setLength(foreign.length() - (lackedMegabytes + LOG_OVERHEAD_MEGABYTES << 20));
+            foreign.setLength(foreign.length() - (lackedMegabytes << 20));
         }
         Await.view(first, "1,3");
         deleteOne();

@@ -191,6 +191,11 @@ public final class LowDiskPolicy {
         }
     }
 
+    /** The log's file grows by more than its slots, and in steps. */
+    private static long withOverhead(long bytes) {
+        return bytes + bytes / 20 + 4 * MEBIBYTE;
+    }
+
     private void reportRecovery(Recovery before, FreeSpace space) {
         Recovery recovery = plan.recovery();
         if (recovery.isStopped() != before.isStopped()) {
@@ -213,7 +218,7 @@ public final class LowDiskPolicy {
                     EventTag.SPACE,
                     "Writes need this server, but its disk has no space for what it has missed: it lacks about {} MB"
                             + " or more. If this lasts, start the missing voters, or free up space here",
-                    (plan.shortfallBytes() - space.releasableBytes()) / MEBIBYTE + 1);
+                    withOverhead(plan.shortfallBytes() - space.releasableBytes()) / MEBIBYTE + 1);
         }
     }
 }
