@@ -85,6 +85,11 @@ public final class ServerDirectories implements AutoCloseable {
         return ownFiles.isReopening() && !ownFiles.missing().isEmpty();
     }
 
+    /** Whether a file has been deleted, at any time. */
+    public boolean hasDeletedFiles() {
+        return ownFiles.lacksAny();
+    }
+
     /** Whether {@link #restore} would try. */
     public boolean canBeRestored() {
         return ownFiles.check() == null && directories.stream().allMatch(ownFiles::isInOwnRoot);

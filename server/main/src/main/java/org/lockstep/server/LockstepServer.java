@@ -53,6 +53,7 @@ public final class LockstepServer implements AutoCloseable {
     private final ServerHost host;
     private final Node node;
     private final AtomicBoolean isGivingWay = new AtomicBoolean();
+    private final AtomicBoolean isRescuing = new AtomicBoolean();
     private volatile boolean isStopRequested;
     private long startMillis;
     /** What has stopped an embedded server, or null. */
@@ -65,11 +66,32 @@ public final class LockstepServer implements AutoCloseable {
 
     /** If other data has taken the place of the server's, that is the failure, whichever thread has run into it. */
     private void fail(String what, Throwable cause, FatalHandler fatal) {
-        if (!host.custody().isReplaced(cause)) {
+        if (host.custody().isReplaced(cause)) {
+            if (isGivingWay.compareAndSet(false, true)) {
+                stoppedBy = host.custody().replacement();
+                new Thread(() -> giveWay(fatal), "lockstep-replaced").start();
+            }
+        } else if (!isRescuing.get() && !host.custody().mustOutlive(cause)) {
             fatal.onFatal(what, cause);
-        } else if (isGivingWay.compareAndSet(false, true)) {
-            stoppedBy = host.custody().replacement();
-            new Thread(() -> giveWay(fatal), "lockstep-replaced").start();
+        } else if (isRescuing.compareAndSet(false, true)) {
+            stoppedBy = cause;
+            new Thread(() -> rescueFiles(what, cause, fatal), "lockstep-rescue").start();
+        }
+    }
+
+    /** The lock keeps the failed node from being reopened meanwhile. */
+    private void rescueFiles(String what, Throwable cause, FatalHandler fatal) {
+        try {
+            synchronized (this) {
+                host.custody().rescueFiles(cause, () -> node.close(false));
+                closeNow();
+            }
+        } catch (RuntimeException e) {
+            LOG.error("Cannot restore deleted files: {}", e.getMessage());
+        } finally {
+            if (!isStopRequested && !isGivingWay.get()) {
+                fatal.onFatal(what, cause);
+            }
         }
     }
 

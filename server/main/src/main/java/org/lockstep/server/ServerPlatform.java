@@ -214,7 +214,9 @@ final class ServerPlatform implements Platform {
         }
         Consumer<Throwable> fail =
                 cause -> main.loop().execute(() -> service.replica().fail("the data was replaced", cause));
-        closer.add(new FileWatch(storage().directory(), state.store(), myIdFile, deletions, reopen, fail, metrics()));
+        host.custody()
+                .setFileWatch(closer.add(new FileWatch(
+                        storage().directory(), state.store(), myIdFile, deletions, reopen, fail, metrics())));
     }
 
     /** Null if the next start does not need the file. The image's entrypoint writes it from ZOO_MY_ID. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.replica.sim.SkippedSlots.Scenario;
 
-/** A restore waits if a server may have skipped a slot of the newest log, and an interruption alone never makes it wait. */
+/** A restore waits if a server may have skipped a slot of the newest log, but never for an interruption alone. */
 @Tag("slow")
 class SkippedSlotsTest {
     private static final int RUNS = 4;

@@ -320,6 +320,11 @@ public final class OwnFiles {
         return missing;
     }
 
+    /** Whether any of the server's files has been deleted, including the tables that only its memory maps keep. */
+    public synchronized boolean lacksAny() {
+        return all().anyMatch(Files::notExists);
+    }
+
     synchronized void close() {
         GuardedFiles.unregister(this);
         directories.forEach(this::forget);

@@ -26,6 +26,7 @@ public final class DataCustody implements AutoCloseable {
 
     private final CountDownLatch stopping = new CountDownLatch(1);
     private volatile @Nullable ServerDirectories directories;
+    private volatile @Nullable FileWatch fileWatch;
 
     /** Locks the directories at the first call. */
     ServerDirectories take(ServerConfig config) {
@@ -39,6 +40,11 @@ public final class DataCustody implements AutoCloseable {
 
     private ServerDirectories taken() {
         return Objects.requireNonNull(directories);
+    }
+
+    /** That of the latest opening. */
+    public void setFileWatch(FileWatch watch) {
+        fileWatch = watch;
     }
 
     public void beginReopening() {
@@ -69,6 +75,35 @@ public final class DataCustody implements AutoCloseable {
             }
             taken().restore();
         }
+    }
+
+    /** Whether a write has failed while only this process has the content of some files, as on a full disk. */
+    public boolean mustOutlive(Throwable failure) {
+        return fileWatch != null
+                && Failures.exitCodeOf(failure) == ExitCode.STORAGE_FAILED
+                && taken().hasDeletedFiles()
+                && taken().canBeRestored();
+    }
+
+    /**
+     * Returns once the deleted files are back, or cannot come back any more.
+     *
+     * @param closeFiles closes the log and the state, which unmaps the tables
+     */
+    public void rescueFiles(Throwable failure, Runnable closeFiles) {
+        LOG.error(
+                "This server has stopped serving after a failed write ({}), and exits once it has restored its deleted"
+                        + " files. Free up disk space, and do not stop it (docs/troubleshooting.md#files-were-deleted)",
+                failure.getMessage());
+        FileWatch watch = Objects.requireNonNull(fileWatch);
+        while (taken().canBeRestored() && !watch.isSafeToClose()) {
+            if (!pause(RETRY_MILLIS)) {
+                return;
+            }
+        }
+        beginReopening();
+        closeFiles.run();
+        restoreFiles();
     }
 
     /**

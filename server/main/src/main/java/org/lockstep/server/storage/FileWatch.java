@@ -121,6 +121,11 @@ public final class FileWatch implements AutoCloseable {
         return true;
     }
 
+    /** Restores what it can, and returns whether closing the log and the state would restore the rest. */
+    synchronized boolean isSafeToClose() {
+        return closed || check.run() || restorer.missing().isEmpty();
+    }
+
     /** That file is the operator's, so it is not restored. */
     private void checkMyId() {
         boolean isMissing = myIdFile != null && myIdFile.toFile().length() == 0;

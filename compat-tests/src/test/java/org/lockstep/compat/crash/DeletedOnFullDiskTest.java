@@ -1,0 +1,83 @@
+package org.lockstep.compat.crash;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.lockstep.compat.clients.Await;
+import org.lockstep.compat.servers.ServerProcess;
+
+/** Needs root. */
+@Tag("slow")
+@Tag("root")
+class DeletedOnFullDiskTest {
+    private static final String WAITS = "exits once it has restored its deleted files";
+    private static final int STORAGE_FAILED = 16;
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aFailedWriteEndsNoProcessThatHasTheOnlyCopyOfItsFiles(int size, @TempDir Path directory) throws Exception {
+        try (SmallDiskServers all = new SmallDiskServers()) {
+            all.start(directory, size, 200, 16);
+            all.create(50);
+            for (ServerProcess server : all.servers) {
+                Await.until(server, () -> hasTable(all, server));
+            }
+            all.create(50);
+            for (ServerProcess server : all.servers) {
+                server.freeze();
+            }
+            List<Path> fillers = new ArrayList<>();
+            for (SmallDisk disk : all.disks) {
+                SmallDisk.run(
+                        "sh", "-c", "rm \"$0\"/data/lockstep-3/*", disk.mount().toString());
+                fillers.add(disk.fillCompletely());
+            }
+            for (ServerProcess server : all.servers) {
+                server.thaw();
+            }
+            all.client().delete("/missing", -1, (code, path, context) -> {}, null); // it needs a checkpoint too
+            ServerProcess first = all.servers.get(0);
+            Await.until("a write fails", () -> !first.isAlive() || first.log().contains(WAITS));
+            assertTrue(first.isAlive(), first::logTail);
+            Await.until(first, () -> !first.isServing());
+
+            for (Path filler : fillers) {
+                Files.delete(filler);
+            }
+            assertEquals(STORAGE_FAILED, first.awaitExit(ServerProcess.PATIENCE), first::logTail);
+            for (ServerProcess server : all.servers) {
+                Await.until(
+                        "the files are back",
+                        () -> Files.exists(data(all, server).resolve("tail.1")));
+                server.stop();
+            }
+            for (ServerProcess server : all.servers.subList(1, size)) {
+                server.launch();
+            }
+            all.restart();
+            for (String path : all.paths) {
+                assertArrayEquals(SmallDiskServers.VALUE, all.client().getData(path, false, null));
+            }
+            for (ServerProcess server : all.servers) {
+                assertEquals(-1, server.log().indexOf("damaged-"), server::logTail);
+            }
+        }
+    }
+
+    private static Path data(SmallDiskServers all, ServerProcess server) {
+        return all.disks.get(all.servers.indexOf(server)).mount().resolve("data/lockstep-3");
+    }
+
+    private static boolean hasTable(SmallDiskServers all, ServerProcess server) {
+        return data(all, server).toFile().list((parent, name) -> name.endsWith(".table")).length > 0;
+    }
+}
