@@ -150,13 +150,13 @@ class SessionTimeTest {
     @Test
     void anExpiryThatTheMoveOvertookIsRefused() throws Exception {
         RawClient client = abandoned();
-        rig.run(() -> one.frontend.sessions().expire(client.sessionId, 0));
+        rig.run(() -> one.frontend.sessions().expire(client.sessionId, 0, "a test", reply -> {}));
         one.hold();
         rig.everywhere(state -> assertFalse(state.hasSession(client.sessionId)));
         one.release();
         RawClient other = abandoned();
         one.hold();
-        rig.run(() -> one.frontend.sessions().expire(other.sessionId, 0));
+        rig.run(() -> one.frontend.sessions().expire(other.sessionId, 0, "a test", reply -> {}));
         try (RawClient after = two.resume(other).welcomed()) {
             one.release();
             assertTrue(lives(other.sessionId));
@@ -171,7 +171,7 @@ class SessionTimeTest {
         two.hold();
         try (RawClient late = two.resume(client)) {
             two.awaitHeld(1);
-            rig.run(() -> one.frontend.sessions().expire(client.sessionId, 0));
+            rig.run(() -> one.frontend.sessions().expire(client.sessionId, 0, "a test", reply -> {}));
             two.release();
             assertEquals(0, late.welcomed().timeoutMillis);
             assertFalse(lives(client.sessionId));
@@ -201,8 +201,8 @@ class SessionTimeTest {
         RawClient client = abandoned();
         long zxid = rig.on(() -> one.state.lastZxid());
         rig.run(() -> {
-            one.frontend.sessions().expire(client.sessionId, 0);
-            two.frontend.sessions().expire(client.sessionId, 0);
+            one.frontend.sessions().expire(client.sessionId, 0, "a test", reply -> {});
+            two.frontend.sessions().expire(client.sessionId, 0, "a test", reply -> {});
         });
         FrontendRig.await(() -> rig.on(() -> three.state.lastZxid()) == zxid + 2);
         assertFalse(lives(client.sessionId));

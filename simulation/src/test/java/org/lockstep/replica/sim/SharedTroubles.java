@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.fsync.FsyncPolicy;
@@ -56,6 +57,10 @@ final class SharedTroubles {
         READ_BEHIND_A_LONG_REQUEST,
         /** After a blip, one of a member's links works again a moment before the other. */
         UNEVEN_END_OF_A_BLIP,
+        /** A client returns late to a server that does not hear its last one, and is then cut off itself. */
+        MOVE_INTO_A_PARTITION,
+        /** The same, but nobody hears its last server until then. */
+        MOVE_BETWEEN_PARTITIONS,
         /** The clients of a server that stays cut off must move in time. */
         LASTING_PARTITION
     }
@@ -171,6 +176,9 @@ final class SharedTroubles {
             case CRASH_DURING_A_LONG_REQUEST -> crashDuringLongRequest(victim);
             case READ_BEHIND_A_LONG_REQUEST -> readBehindLongRequest(victim);
             case UNEVEN_END_OF_A_BLIP -> slowDisks(SECOND, () -> endBlipUnevenly(victim));
+            case MOVE_INTO_A_PARTITION -> moveIntoPartition(victim, next -> cutLink(victim, next));
+            case MOVE_BETWEEN_PARTITIONS ->
+                moveIntoPartition(victim, next -> simulation.network().isolate(victim.serverId()));
             case LASTING_PARTITION -> partition(victim);
         }
     }
@@ -357,12 +365,38 @@ final class SharedTroubles {
         pass(3 * SECOND);
         simulation.network().heal();
         int late = 1 + victim.serverId() % machines.size();
-        simulation.network().cut(victim.serverId(), late);
-        simulation.network().cut(late, victim.serverId());
+        cutLink(victim, late);
         pass(500 * MILLI);
         simulation.network().heal();
         pass(15 * SECOND);
         require(victim.replica().status().decided().viewId() == before, "the view has changed%n%s", simulation);
+    }
+
+    /** @param trouble cuts the client's last server off from the one with the given id, shortly before the move */
+    private void moveIntoPartition(Machine last, IntConsumer trouble) {
+        int nextId = 1 + last.serverId() % machines.size();
+        SteadyClient holder = new SteadyClient(simulation, last.serverId(), Work.READS);
+        excused.addAll(clients);
+        slowDisks(1500 * MILLI, () -> {
+            pass(8 * SECOND);
+            holder.stayAway(17 * SECOND);
+            pass(15_900 * MILLI);
+            trouble.accept(nextId);
+            world.runTo(holder::isConnected, 3 * SECOND);
+            simulation.network().heal();
+            simulation.network().isolate(nextId);
+            if (holder.serverId() == nextId && holder.isConnected()) {
+                world.runTo(() -> !holder.isConnected() || !last.state().hasSession(holder.sessionId()), TROUBLE_NANOS);
+                require(!holder.isConnected(), "a client trusts a session that has expired%n%s", simulation);
+            }
+            holder.leave();
+            simulation.network().heal();
+        });
+    }
+
+    private void cutLink(Machine machine, int otherId) {
+        simulation.network().cut(machine.serverId(), otherId);
+        simulation.network().cut(otherId, machine.serverId());
     }
 
     private void partition(Machine victim) {

@@ -66,6 +66,14 @@ class SharedTroublesTest {
                 Scenario.MOVES_ON_SLOW_DISKS,
                 "is not kept",
                 edit("frontend/session/EarlyAnswers", "&& isSilent", "&& false")),
+        RENEWS_BESIDE_A_SERVER_THAT_WAS_NOT_ASKED(
+                Scenario.MOVE_INTO_A_PARTITION,
+                "trusts a session",
+                edit("frontend/session/EarlyAnswers", "serverIds, unheardIds, own", "serverIds, Set.of(), own")),
+        A_RETURNING_SERVER_MISSES_THE_RENEWAL(
+                Scenario.MOVE_BETWEEN_PARTITIONS,
+                "trusts a session",
+                edit("frontend/session/Renewals", "sessions.reportRenewed(renewed);", "")),
         HANDSHAKE_WAITS_FOR_THE_DISK(
                 Scenario.RECONNECTION_ON_SLOW_DISKS,
                 "cannot reconnect",

@@ -37,6 +37,7 @@ final class SteadyClient {
     private int disconnections;
     private long longestWaitNanos;
     private boolean hasLeft;
+    private long awayUntil;
 
     SteadyClient(Simulation simulation, int serverId, Work work) {
         this.simulation = simulation;
@@ -81,6 +82,12 @@ final class SteadyClient {
         }
     }
 
+    /** The same, but it reaches no server for this long. */
+    void stayAway(long nanos) {
+        hangUp();
+        awayUntil = world.now() + nanos;
+    }
+
     /** It sends nothing more, and its session may end. */
     void leave() {
         hasLeft = true;
@@ -94,6 +101,10 @@ final class SteadyClient {
             return;
         }
         SimFrontend frontend = simulation.machine(serverId).frontend();
+        if (world.now() < awayUntil) {
+            world.at(awayUntil, this::step);
+            return;
+        }
         if (line == null && frontend == null) {
             serverId = 1 + serverId % simulation.servers();
         } else if (line == null) {

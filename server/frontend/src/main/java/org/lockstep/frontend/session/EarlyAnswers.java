@@ -24,8 +24,7 @@ import org.lockstep.wire.door.Refusal;
  * A client that has sent nothing but a login gets none: kazoo would take one for the login's reply, and stop for good.
  *
  * <p>A client trusts its session after any reply. So this server first asks every server that could expire the
- * session to renew it: the members, and the one that had the client. It leaves out those that it does not hear, which
- * cannot get an expiry into the log ahead of the attach.
+ * session to renew it: the members, and the one that had the client. It leaves out only those that none of them hears.
  */
 @NullMarked
 final class EarlyAnswers {
@@ -155,7 +154,10 @@ final class EarlyAnswers {
         view.members().forEach(member -> serverIds.add(member.serverId()));
         asked.forEach(handshake ->
                 serverIds.add(state.sessionOwner(handshake.sessionId).serverId()));
-        serverIds.removeIf(id -> id == options.get().serverId() || !sessions.hears(id));
+        serverIds.remove(options.get().serverId());
+        Set<Integer> unheardIds = new TreeSet<>(serverIds);
+        unheardIds.removeIf(sessions::hears);
+        serverIds.removeAll(unheardIds);
         if (!view.isMember() && view.members().stream().noneMatch(member -> serverIds.contains(member.serverId()))) {
             return;
         }
@@ -168,7 +170,7 @@ final class EarlyAnswers {
             renewals.announce(serverIds, fresh.stream().map(this::attachOf).toList());
         }
         List<Attach> own = renewals.renew(asked.stream().map(this::attachOf).toList());
-        renewals.ask(view, serverIds, own, (renewed, sinceNanos) -> answer(asked, renewed, sinceNanos));
+        renewals.ask(view, serverIds, unheardIds, own, (renewed, sinceNanos) -> answer(asked, renewed, sinceNanos));
     }
 
     private Attach attachOf(Handshake handshake) {

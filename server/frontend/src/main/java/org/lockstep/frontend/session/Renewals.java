@@ -19,6 +19,9 @@ import org.lockstep.replica.view.EnsembleView;
 /**
  * Asks other servers directly to restart the timeouts of sessions. It takes the place of a commit while those are slow.
  * A server that confirms a session does not expire it within a timeout from the question. Older releases do not answer.
+ *
+ * <p>A question names the servers that could expire the sessions too, but that the sender does not hear. A server that
+ * hears one of them renews nothing. Otherwise it also reports the sessions through the log, in case one returns.
  */
 @NullMarked
 final class Renewals {
@@ -33,8 +36,8 @@ final class Renewals {
     /** These sessions have a new connection at the sender. */
     private static final int MOVED = -3;
 
-    /** The kind, the sender, the view and the round. */
-    private static final int HEAD_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
+    /** The kind, the sender, the view, the round, and the number of unheard servers. */
+    private static final int HEAD_BYTES = 3 * Integer.BYTES + 2 * Long.BYTES;
 
     private static final int SESSION_BYTES = Long.BYTES + Integer.BYTES;
 
@@ -66,21 +69,26 @@ final class Renewals {
     }
 
     /** The listener is not called unless all answer soon. */
-    void ask(EnsembleView view, Set<Integer> serverIds, List<Attach> attaches, Listener listener) {
+    void ask(
+            EnsembleView view,
+            Set<Integer> serverIds,
+            Set<Integer> unheardIds,
+            List<Attach> attaches,
+            Listener listener) {
         long now = clock.exactNanos();
         rounds.values().removeIf(round -> now - round.askedNanos() > PATIENCE_NANOS);
         if (serverIds.isEmpty()) {
             listener.renewed(new HashSet<>(attaches), now);
         } else {
             rounds.put(++lastRound, new Round(now, new HashSet<>(attaches), new TreeSet<>(serverIds), listener));
-            byte[] question = encode(QUESTION, view.viewId(), lastRound, attaches);
+            byte[] question = encode(QUESTION, view.viewId(), lastRound, unheardIds, attaches);
             serverIds.forEach(id -> order.sendSessionReport(id, question));
         }
     }
 
     /** Tells these servers that the sessions have a new connection here. */
     void announce(Set<Integer> serverIds, List<Attach> attaches) {
-        byte[] note = encode(MOVED, 0, 0, attaches);
+        byte[] note = encode(MOVED, 0, 0, Set.of(), attaches);
         serverIds.forEach(id -> order.sendSessionReport(id, note));
     }
 
@@ -94,23 +102,31 @@ final class Renewals {
     /** Returns false if the note is of another kind. */
     boolean onNote(byte[] note) {
         ByteBuffer in = ByteBuffer.wrap(note);
-        int kind = note.length >= HEAD_BYTES && (note.length - HEAD_BYTES) % SESSION_BYTES == 0 ? in.getInt() : 0;
+        int kind = note.length >= HEAD_BYTES ? in.getInt() : 0;
         if (kind != QUESTION && kind != ANSWER && kind != MOVED) {
             return false;
         }
         int senderId = in.getInt();
         long viewId = in.getLong();
         long number = in.getLong();
+        Set<Integer> unheardIds = new TreeSet<>();
+        for (int count = in.getInt(); count > 0 && in.remaining() >= Integer.BYTES; count--) {
+            unheardIds.add(in.getInt());
+        }
         List<Attach> attaches = new ArrayList<>();
-        while (in.hasRemaining()) {
+        while (in.remaining() >= SESSION_BYTES) {
             attaches.add(new Attach(in.getLong(), in.getInt()));
         }
         if (kind == MOVED) {
             attaches.forEach(attach -> moved.accept(attach.sessionId()));
         } else if (kind == ANSWER) {
             onAnswer(senderId, number, attaches);
-        } else if (servesIn(viewId)) {
-            order.sendSessionReport(senderId, encode(ANSWER, viewId, number, renew(attaches)));
+        } else if (servesIn(viewId) && unheardIds.stream().noneMatch(sessions::hears)) {
+            List<Attach> renewed = renew(attaches);
+            if (!unheardIds.isEmpty()) {
+                sessions.reportRenewed(renewed);
+            }
+            order.sendSessionReport(senderId, encode(ANSWER, viewId, number, Set.of(), renewed));
         }
         return true;
     }
@@ -132,9 +148,11 @@ final class Renewals {
         }
     }
 
-    private byte[] encode(int kind, long viewId, long number, List<Attach> attaches) {
-        ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + attaches.size() * SESSION_BYTES);
-        out.putInt(kind).putInt(ownId).putLong(viewId).putLong(number);
+    private byte[] encode(int kind, long viewId, long number, Set<Integer> unheardIds, List<Attach> attaches) {
+        ByteBuffer out =
+                ByteBuffer.allocate(HEAD_BYTES + unheardIds.size() * Integer.BYTES + attaches.size() * SESSION_BYTES);
+        out.putInt(kind).putInt(ownId).putLong(viewId).putLong(number).putInt(unheardIds.size());
+        unheardIds.forEach(out::putInt);
         attaches.forEach(attach -> out.putLong(attach.sessionId()).putInt(attach.counter()));
         return out.array();
     }

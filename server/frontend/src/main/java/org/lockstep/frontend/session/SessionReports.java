@@ -62,6 +62,14 @@ final class SessionReports {
         }
     }
 
+    /** Reports the sessions of another server's clients through the log. */
+    void submitRenewed(List<Attach> attaches) {
+        List<LocalSession> sessions = attaches.stream()
+                .map(attach -> new LocalSession(attach.sessionId(), 0, attach.counter(), 0))
+                .toList();
+        split(sessions).forEach(part -> submit(new Report(encode(part), Long.MAX_VALUE), List.of()));
+    }
+
     /** Reports a session at once, because a request waits for that. The regular report has it too. */
     void confirm(LocalSession session) {
         if (!session.confirming) {
@@ -114,6 +122,7 @@ final class SessionReports {
             renewals.ask(
                     view,
                     memberIds,
+                    Set.of(),
                     part.stream().map(SessionReports::attachOf).toList(),
                     (renewed, askedNanos) -> part.stream()
                             .filter(session -> renewed.contains(attachOf(session)))

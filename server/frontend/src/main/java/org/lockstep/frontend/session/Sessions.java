@@ -466,6 +466,11 @@ public final class Sessions implements SessionListener {
         return true;
     }
 
+    /** Restarts these sessions' timeouts at every server that takes part in the log later. */
+    void reportRenewed(List<Renewals.Attach> renewed) {
+        reports.submitRenewed(renewed);
+    }
+
     private void heardDirectly(long sessionId, int attach) {
         LocalSession session = guarded.get(sessionId);
         if (session != null && session.attach == attach) {
