@@ -89,7 +89,9 @@ public final class LockstepServer implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error("Cannot restore deleted files: {}", e.getMessage());
         } finally {
-            if (!isStopRequested && !isGivingWay.get()) {
+            if (host.custody().isReplaced(cause)) {
+                fail(what, cause, fatal);
+            } else if (!isStopRequested) {
                 fatal.onFatal(what, cause);
             }
         }

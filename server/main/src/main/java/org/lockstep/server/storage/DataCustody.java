@@ -96,8 +96,11 @@ public final class DataCustody implements AutoCloseable {
                         + " files. Free up disk space, and do not stop it (docs/troubleshooting.md#files-were-deleted)",
                 failure.getMessage());
         FileWatch watch = Objects.requireNonNull(fileWatch);
+        watch.releaseReserve();
         while (taken().canBeRestored() && !watch.isSafeToClose()) {
             if (!pause(RETRY_MILLIS)) {
+                LOG.error("This server is stopping before it has restored all its deleted files. It loses those that"
+                        + " do not fit on the disk now (docs/troubleshooting.md#files-were-deleted)");
                 return;
             }
         }

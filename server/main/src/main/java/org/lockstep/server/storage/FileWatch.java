@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.directory.FileCheck;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
+import org.lockstep.files.DiskSpace;
 import org.lockstep.files.FileRestorer;
 import org.lockstep.files.OwnFiles;
 import org.lockstep.metrics.Meters;
@@ -34,6 +35,7 @@ public final class FileWatch implements AutoCloseable {
     private final Thread thread = new Thread(this::watch, "lockstep-files");
     private final @Nullable Path myIdFile;
     private volatile boolean lacksMyId;
+    private volatile boolean hasStoppedServing;
     private boolean wantsReopening;
     private boolean closed;
 
@@ -71,7 +73,8 @@ public final class FileWatch implements AutoCloseable {
             Runnable reopen,
             Consumer<Throwable> fail,
             MetricRegistry metrics) {
-        this.check = new FileCheck(data, store::restoreDeletedTables, store::diskSpace);
+        this.check = new FileCheck(
+                data, store::restoreDeletedTables, () -> hasStoppedServing ? DiskSpace.UNLIMITED : store.diskSpace());
         this.restorer = data.heldFiles().restorer();
         this.deletions = deletions;
         this.ownFiles = data.heldFiles().ownFiles();
@@ -119,6 +122,11 @@ public final class FileWatch implements AutoCloseable {
             reopen.run();
         }
         return true;
+    }
+
+    /** The server will admit no more writes, so the copies may use its reserve and claims. */
+    void releaseReserve() {
+        hasStoppedServing = true;
     }
 
     /** Restores what it can, and returns whether closing the log and the state would restore the rest. */
