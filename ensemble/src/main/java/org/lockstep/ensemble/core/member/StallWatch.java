@@ -91,12 +91,10 @@ final class StallWatch {
         }
         if (active.sequencer().delivered() != delivered) {
             pauses.resumed(context.now, limitNanos);
-        } else if (silenceNanos != Long.MAX_VALUE && silenceNanos > limitNanos / 2) {
-            pauses.paused(context.now - silenceNanos);
-        } else if (active.sequencer().firstPendingOrder() != Order.NONE) {
-            pauses.paused(context.now);
         } else {
-            pauses.resumed(context.now, limitNanos);
+            boolean isSlotWaiting = active.sequencer().firstPendingOrder() != Order.NONE;
+            pauses.noDelivery(
+                    context.now, silenceNanos == Long.MAX_VALUE ? 0 : silenceNanos, isSlotWaiting, limitNanos);
         }
     }
 

@@ -13,6 +13,9 @@ public final class WritePauses {
     private static final long NONE = Long.MAX_VALUE;
 
     private long sinceNanos = NONE;
+    /** A silence that is a pause only if the view ends. */
+    private long suspectedSinceNanos = NONE;
+
     private long longPauseNanos;
     private long endedByViewId;
     private long viewChangeNanos;
@@ -20,6 +23,23 @@ public final class WritePauses {
     /** No write has been able to commit since then. */
     void paused(long atNanos) {
         sinceNanos = Math.min(sinceNanos, atNanos);
+    }
+
+    /**
+     * The view is open, and has delivered nothing since the last tick. While it is idle, heartbeats and ticks are so rare
+     * that healthy members often seem silent for half of {@code limitNanos}.
+     *
+     * @param silenceNanos the longest of any member
+     */
+    void noDelivery(long nowNanos, long silenceNanos, boolean isSlotWaiting, long limitNanos) {
+        if (silenceNanos > limitNanos) {
+            paused(nowNanos - silenceNanos);
+        } else if (isSlotWaiting) {
+            paused(nowNanos);
+        } else {
+            resumed(nowNanos, limitNanos);
+        }
+        suspectedSinceNanos = silenceNanos > limitNanos / 2 ? nowNanos - silenceNanos : NONE;
     }
 
     /** Writes commit in the same view again. A pause above {@code limitNanos} is long. */
@@ -32,6 +52,7 @@ public final class WritePauses {
 
     /** This view has begun, and this process was a member of the one before. */
     void viewChanged(long viewId, long nowNanos) {
+        paused(suspectedSinceNanos);
         endedByViewId = viewId;
         viewChangeNanos = sinceNanos == NONE ? 0 : nowNanos - sinceNanos;
         forget();
@@ -39,6 +60,7 @@ public final class WritePauses {
 
     void forget() {
         sinceNanos = NONE;
+        suspectedSinceNanos = NONE;
     }
 
     /** The pause that this view has ended; 0 if it is unknown. */
