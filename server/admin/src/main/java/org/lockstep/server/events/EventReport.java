@@ -3,6 +3,7 @@ package org.lockstep.server.events;
 import com.codahale.metrics.Gauge;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -16,11 +17,21 @@ import org.lockstep.server.admin.Fields;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.admin.Version;
+import org.lockstep.server.config.Setting;
 
 /** One server's events and its present state, as it sends them to the server that merges them. */
 @NullMarked
 public final class EventReport {
     private static final Set<String> CHANGES_OF_STATE = Set.of(EventTag.ROLE.kind(), EventTag.WRITES.kind());
+    /** Their values name users or znodes, and anyone may read events. A key comes before any that it contains. */
+    private static final List<Setting> PRIVATE_SETTINGS = List.of(
+            Setting.X509_SUPER_USER,
+            Setting.SASL_SUPER_USER,
+            Setting.SAN_MATCH,
+            Setting.SAN_EXTRACT,
+            Setting.KERBEROS_RULES,
+            Setting.QUORUM_SASL_PRINCIPAL,
+            Setting.BARRIER_PATHS);
 
     private EventReport() {}
 
@@ -72,18 +83,32 @@ public final class EventReport {
                 : 0;
     }
 
-    private static Map<String, Object> describe(Event event, int serverId, long startMillis) {
+    static Map<String, Object> describe(Event event, int serverId, long startMillis) {
         EventTag tag = event.tag();
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("id", tag.key().isEmpty() ? serverId + "-" + startMillis + "-" + event.number() : tag.key());
+        Setting hidden = privateSettingIn(event);
+        // A key can contain the value too.
+        String key = hidden == null ? tag.key() : tag.kind() + " " + tag.key().hashCode();
+        fields.put("id", tag.key().isEmpty() ? serverId + "-" + startMillis + "-" + event.number() : key);
         fields.put("time", event.timeMillis());
         fields.put("server", serverId);
         fields.put("kind", tag.kind());
         fields.put("warning", event.isWarning());
-        fields.put("text", event.text());
+        fields.put("text", hidden == null ? event.text() : "See the log for a change of " + hidden.key() + ", whose value is not public");
         if (tag.pauseMillis() > 0) {
             fields.put("pause_ms", tag.pauseMillis());
         }
         return fields;
+    }
+
+    private static @Nullable Setting privateSettingIn(Event event) {
+        if (!event.tag().kind().equals(EventTag.SETTINGS.kind())) {
+            return null;
+        }
+        String text = event.text().toLowerCase(Locale.ROOT);
+        return PRIVATE_SETTINGS.stream()
+                .filter(setting -> text.contains(setting.key().toLowerCase(Locale.ROOT)))
+                .findFirst()
+                .orElse(null);
     }
 }
