@@ -221,7 +221,7 @@ class PageTest {
     private static String asStandby(Browser browser, String reason) throws Exception {
         return browser.run("""
                 ask('page/status?after=0').then(status => {
-                    const standby = {...status.servers[2], state: 'standby', in_view: false, standby: {reason: '%s', why: ''}};
+                    const standby = {...status.servers[2], state: 'standby', in_view: false, standby: {reason: '%s', why: 'of a test'}};
                     status.servers = [status.servers[0], standby];
                     showHealth(status);
                     showEnsemble(status);
@@ -411,7 +411,7 @@ class PageTest {
         try (Browser browser = new Browser(profile)) {
             browser.open("http://127.0.0.1:" + port + "/znodes#/history");
             browser.await("document.querySelectorAll('#changes tr').length == 3 && " + newest);
-            browser.run("document.querySelector('#changes a').click()");
+            browser.run("document.querySelector('#changes td:last-child a').click()");
             browser.await("document.querySelectorAll('#changes tr').length == 2 && " + newest);
             assertEquals("there is no such znode", browser.run("document.getElementById('error').textContent").textValue());
             assertTrue(browser.run("document.getElementById('history-note').textContent").textValue().contains("reaches back to"));
