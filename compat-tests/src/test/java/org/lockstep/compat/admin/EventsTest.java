@@ -116,6 +116,10 @@ class EventsTest {
                     + " && document.querySelector('#writes .outages').getBBox().width >= 3"
                     + " && document.querySelector('#writes .marks').getAttribute('d') != ''");
             browser.assertFitsPhoneAndDesktop("after-outage");
+            String afterStorm = "takeEvents({servers: [], missing: [2], events: Array.from({length: 3000},"
+                    + " (_, id) => ({id, kind: 'fsync', time: Date.now(), text: 'slow'}))});"
+                    + "document.getElementById('events').textContent.includes('Writes paused for about')";
+            assertTrue(browser.run(afterStorm).booleanValue());
             assertEquals(List.of(), browser.complaints);
 
             assertEachOnceAndInOrder(events(event -> true));

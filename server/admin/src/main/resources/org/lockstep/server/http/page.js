@@ -10,7 +10,8 @@ const BUSY_OTHERS = 5;
 const ANSWER_MILLIS_MAX = 5000;
 /** Covers clocks that differ, and answers that are late. */
 const EVENT_OVERLAP_MILLIS = 60000;
-const EVENTS_MAX = 2000;
+/** For each kind, so that a storm of one pushes out no other. */
+const EVENTS_PER_KIND = 600;
 const OUTAGE_MILLIS_MIN = 1000;
 const REQUESTS = ['reads', 'writes'];
 /** What a write is doing, and what to check if that is slow. */
@@ -406,7 +407,9 @@ function takeEvents(answer) {
     const byEventId = new Map([...events, ...answer.events].map(event => [event.id, event]));
     const changed = answer.events.some(event => !known.has(event.id))
         || events.some(event => byEventId.get(event.id).text !== event.text);
-    events = [...byEventId.values()].sort((a, b) => a.time - b.time).slice(-EVENTS_MAX);
+    const counts = {};
+    events = [...byEventId.values()].sort((a, b) => a.time - b.time).reverse()
+        .filter(event => (counts[event.kind] = (counts[event.kind] ?? 0) + 1) <= EVENTS_PER_KIND).reverse();
     reports = new Map(answer.servers.map(server => [server.id, server]));
     if (answer.missing.length === 0) { // a missing server may return with older events
         eventsSince = answer.time - EVENT_OVERLAP_MILLIS;
