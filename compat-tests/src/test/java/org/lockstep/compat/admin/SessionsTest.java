@@ -139,7 +139,8 @@ class SessionsTest {
         CommandResult closed = CommandResult.run(SUPER, port, "sessions", "--id", id(holder));
         assertTrue(closed.out().matches("(?s).*closed by its client at .*User +digest:<img.*"), closed.out());
         assertTrue(closed.out().contains(address), closed.out());
-        assertTrue(CommandResult.run(port, "sessions", "--id", "0x7").err().startsWith("No such session"));
+        String unknown = CommandResult.run(port, "sessions", "--id", "0x7").err();
+        assertTrue(unknown.matches("(?s)No such session.* closed sessions back to .* no expired session.*"), unknown);
     }
 
     @Test

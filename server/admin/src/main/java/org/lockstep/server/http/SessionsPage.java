@@ -170,13 +170,15 @@ public final class SessionsPage {
         data.put("live", served(facts.ask(ServerFacts::sessionCount)));
         data.put("shows_users", showsUsers);
         data.put("missing", answers.missing());
-        data.put(
-                "oldest_end",
-                answers.byServer().values().stream()
-                        .map(answer -> answer.number("oldest_end"))
-                        .filter(millis -> millis > 0)
-                        .min(Long::compare)
-                        .orElse(null));
+        for (String name : List.of(SessionSearch.OLDEST_CLOSED, SessionSearch.OLDEST_EXPIRED)) {
+            data.put(
+                    name,
+                    answers.byServer().values().stream()
+                            .map(answer -> answer.number(name))
+                            .filter(millis -> millis > 0)
+                            .min(Long::compare)
+                            .orElse(null));
+        }
         return data;
     }
 

@@ -2,7 +2,6 @@ package org.lockstep.server.sessions;
 
 import io.netty.util.NetUtil;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,9 @@ import org.lockstep.server.admin.ServerFacts;
  */
 @NullMarked
 public final class SessionSearch {
+    public static final String OLDEST_CLOSED = "oldest_closed";
+    public static final String OLDEST_EXPIRED = "oldest_expired";
+
     private static final int BATCH = 250;
 
     private SessionSearch() {}
@@ -37,9 +39,9 @@ public final class SessionSearch {
         return Map.of("ids", sessionIds, "after", Long.MIN_VALUE, "limit", sessionIds.size());
     }
 
-    /** Null unless this server is serving, because its sessions may then be outdated. */
+    /** Null if this server is not serving or is read-only, because its sessions may then be outdated. */
     public static @Nullable Map<String, Object> answer(Facts facts, Fields question) {
-        long[] live = facts.ask(server -> server.isServing() ? server.sessionIds() : null);
+        long[] live = facts.ask(server -> server.isServing() && !server.mode().equals("read-only") ? server.sessionIds() : null);
         if (live == null) {
             return null;
         }
@@ -79,11 +81,20 @@ public final class SessionSearch {
                         .limit(limit)
                         .map(SessionSearch::describe)
                         .toList(),
-                "oldest_end",
-                ended.stream()
-                        .map(session -> Objects.requireNonNull(session.end()).timeMillis())
-                        .min(Comparator.naturalOrder())
-                        .orElse(0L));
+                OLDEST_CLOSED,
+                oldestEnd(ended, false),
+                OLDEST_EXPIRED,
+                oldestEnd(ended, true));
+    }
+
+    /** 0 if there is none. Each kind has its own share of memory, so they reach back differently. */
+    private static long oldestEnd(List<SessionDetails> ended, boolean isExpiry) {
+        return ended.stream()
+                .map(session -> Objects.requireNonNull(session.end()))
+                .filter(end -> end.isExpiry() == isExpiry)
+                .mapToLong(SessionDetails.End::timeMillis)
+                .min()
+                .orElse(0);
     }
 
     private static long[] askedIds(Fields question) {

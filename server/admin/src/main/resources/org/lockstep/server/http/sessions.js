@@ -65,8 +65,9 @@ function summary(answer, find) {
             + (answer.znodes > answer.sessions.length ? ' Only the first of ' + answer.znodes + ' children are listed.' : '');
     }
     if (find && answer.sessions.length === 0) {
-        return 'No such session is alive, or has ended recently. '
-            + (answer.oldest_end ? 'The oldest end that the servers remember is from ' + clockTime(answer.oldest_end) + '.' : 'The servers remember no end.');
+        const reach = state => 'The servers remember ' + (answer['oldest_' + state]
+            ? state + ' sessions back to ' + clockTime(answer['oldest_' + state]) : 'no ' + state + ' session') + '.';
+        return 'No such session is alive or remembered. ' + reach('closed') + ' ' + reach('expired');
     }
     return 'Live sessions in the ensemble: ' + answer.live + '.';
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.Consumer;
+import org.lockstep.ensemble.core.Role;
 import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.frontend.stats.SessionDetails;
@@ -51,6 +52,10 @@ public final class FakeServer implements ServerFacts {
         settings.setProperty("dataDir", "/nowhere");
         settings.setProperty("clientPort", "2181");
         settings.setProperty("4lw.commands.whitelist", "*");
+    }
+
+    public void becomeReadOnly() {
+        ensemble = new EnsembleStatus(2, Role.CUT_OFF, 0, List.of(), List.of(), List.of(), List.of(), -1);
     }
 
     /** The whole answer to a four-letter word; null for an unknown one. */

@@ -141,10 +141,14 @@ public final class SessionsText {
     }
 
     private static String describeNoMatch(Fields response) {
-        return "No such session is alive, or has ended recently. "
-                + (response.has("oldest_end")
-                        ? "The oldest end that the servers remember is from " + time(response, "oldest_end") + "."
-                        : "The servers remember no end.");
+        return "No such session is alive or remembered. " + reach(response, "closed") + " "
+                + reach(response, "expired");
+    }
+
+    private static String reach(Fields response, String state) {
+        return response.has("oldest_" + state)
+                ? "The servers remember " + state + " sessions back to " + time(response, "oldest_" + state) + "."
+                : "The servers remember no " + state + " session.";
     }
 
     private static String describeZnodes(Fields response, int shown) {
