@@ -14,7 +14,7 @@ import org.lockstep.server.config.ConfigQuery;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The arguments by which status, top, events, sessions and history find their servers: addresses, or a configuration file. */
+/** The arguments by which a command such as status finds its servers: addresses, or a configuration file. */
 @NullMarked
 final class Target {
     /** The exit code of these commands for invalid arguments or an unusable configuration. */

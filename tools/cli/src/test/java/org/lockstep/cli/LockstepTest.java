@@ -123,9 +123,12 @@ class LockstepTest {
             top -d -1                              | 3 | -n and -d must be zero or a positive number.
             top 127.0.0.1:99999                    | 3 | There is no address in '127.0.0.1:99999'; expected HOST:PORT.
             history                                | 3 | Missing required parameter: 'PATH'
-            events --since yesterday               | 3 | Invalid --since 'yesterday'; expected a duration such as 15m, or a time such as 2026-02-28T13:45:00.
-            sessions --id 10.0.0.7                 | 3 | Invalid --id '10.0.0.7'; expected a session id such as 0x1000003e8f10002.
-            sessions --client zk1                  | 3 | Invalid --client 'zk1'; expected an IP address such as 10.0.0.7.
+            events --since yesterday               | 3 | Invalid --since 'yesterday'; expected a duration such as 15m, \
+            or a time such as 2026-02-28T13:45:00.
+            sessions --id 10.0.0.7                 | 3 | Invalid --id '10.0.0.7'; expected a session id such as \
+            0x1000003e8f10002.
+            sessions --client zk1                  | 3 | Invalid --client 'zk1'; expected an IP address such as \
+            10.0.0.7.
             sessions --id 1 --path /a              | 3 | Give only one of --id, --client and --path.
             history app/                           | 3 | Invalid PATH 'app/'; expected a path such as /app/config.
             history / -n 0                         | 3 | --limit must be from 1 to 10000.

@@ -26,8 +26,8 @@ public final class WritePauses {
     }
 
     /**
-     * The view is open, and has delivered nothing since the last tick. While it is idle, heartbeats and ticks are so rare
-     * that healthy members often seem silent for half of {@code limitNanos}.
+     * The view is open, and has delivered nothing since the last tick. While it is idle, heartbeats and ticks are so
+     * rare that healthy members often seem silent for half of {@code limitNanos}.
      *
      * @param silenceNanos the longest of any member
      */

@@ -49,8 +49,8 @@ public final class RoleText {
     }
 
     /**
-     * The one word for a server's state, in {@code status} and on the page. A role that normally serves must not hide an
-     * outage.
+     * The one word for a server's state, in {@code status} and on the page. A role that normally serves must not hide
+     * an outage.
      *
      * @param mode as {@link ServerFacts#shownMode}
      */

@@ -94,7 +94,11 @@ public final class EventReport {
         fields.put("server", serverId);
         fields.put("kind", tag.kind());
         fields.put("warning", event.isWarning());
-        fields.put("text", hidden == null ? event.text() : "See the log for a change of " + hidden.key() + ", whose value is not public");
+        fields.put(
+                "text",
+                hidden == null
+                        ? event.text()
+                        : "See the log for a change of " + hidden.key() + ", whose value is not public");
         if (tag.pauseMillis() > 0) {
             fields.put("pause_ms", tag.pauseMillis());
         }

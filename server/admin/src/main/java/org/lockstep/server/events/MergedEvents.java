@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.metrics.EventTag;
 import org.lockstep.server.admin.Fields;
 
-/** Puts the events of several {@linkplain EventReport reports} in order, and keeps one of those that all servers log. */
+/** Puts the events of several {@linkplain EventReport reports} in order, and drops those that repeat another. */
 @NullMarked
 public final class MergedEvents {
     private static final Comparator<Fields> BY_TIME = Comparator.comparingLong(event -> event.number("time"));

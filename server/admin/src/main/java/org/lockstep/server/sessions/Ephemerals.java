@@ -37,8 +37,8 @@ public final class Ephemerals {
     private Ephemerals() {}
 
     /**
-     * The znode itself if it is ephemeral. Otherwise its first children by their sequence numbers, which is the order in
-     * which they get a lock. Null if there is no server to ask.
+     * The znode itself if it is ephemeral. Otherwise its first children by their sequence numbers, which is the order
+     * in which they get a lock. Null if there is no server to ask.
      */
     public static @Nullable Owners at(Facts facts, String path, int limit, Identities caller) {
         Owned self = facts.ask(server -> owned(server, path, caller));

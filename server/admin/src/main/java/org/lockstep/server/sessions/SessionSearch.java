@@ -41,7 +41,8 @@ public final class SessionSearch {
 
     /** Null if this server is not serving or is read-only, because its sessions may then be outdated. */
     public static @Nullable Map<String, Object> answer(Facts facts, Fields question) {
-        long[] live = facts.ask(server -> server.isServing() && !server.mode().equals("read-only") ? server.sessionIds() : null);
+        long[] live = facts.ask(
+                server -> server.isServing() && !server.mode().equals("read-only") ? server.sessionIds() : null);
         if (live == null) {
             return null;
         }

@@ -18,7 +18,8 @@ class EventReportTest {
         Map<String, Object> user = describe(EventTag.SETTINGS, "superUser is now alice, was unset");
         assertEquals("See the log for a change of superUser, whose value is not public", user.get("text"));
         Map<String, Object> paths = describe(
-                EventTag.SETTINGS.withKey("barrierPaths=/vault in view 3"), "barrierPaths=/vault is now in force, was ");
+                EventTag.SETTINGS.withKey("barrierPaths=/vault in view 3"),
+                "barrierPaths=/vault is now in force, was ");
         assertFalse(paths.toString().contains("vault"), paths.toString());
     }
 

@@ -132,7 +132,8 @@ public final class SessionsText {
             notes.add("Only the first ephemerals are listed, and only if you may find and read them.");
         }
         if (!sessions.isEmpty() && !response.isTrue("shows_users")) {
-            notes.add("Only the super user sees users" + (user == null ? "" : ": " + Passwords.explainDenial(user)) + ".");
+            notes.add("Only the super user sees users" + (user == null ? "" : ": " + Passwords.explainDenial(user))
+                    + ".");
         }
         response.list("missing")
                 .forEach(id -> notes.add("Server " + id
