@@ -17,8 +17,10 @@ public final class MergedSessions {
     private static final List<String> NAMES = List.of(
             "address", "server", "user", "timeout_ms", "last_contact", "ephemerals", "watches", "ended", "reason");
     /** The server of the last handshake knows most. */
-    private static final Comparator<Fields> BEST_FIRST =
-            Comparator.comparingLong((Fields row) -> row.number("last_contact")).reversed();
+    private static final Comparator<Fields> BEST_FIRST = Comparator.comparingLong(
+                    (Fields row) -> row.number("last_contact"))
+            .thenComparing(row -> row.has("user"))
+            .reversed();
 
     private MergedSessions() {}
 

@@ -121,7 +121,9 @@ public final class SessionSearch {
         }
         if (client != null) {
             fields.put("user", client.users());
-            fields.put("last_contact", client.lastContactMillis());
+            if (client.lastContactMillis() > 0) {
+                fields.put("last_contact", client.lastContactMillis());
+            }
         }
         SessionDetails.End end = session.end();
         if (end != null) {

@@ -32,7 +32,7 @@ final class LocalSession implements ClientSession {
     private final @Nullable Origin readOnlyOrigin;
     /** By the monotonic clock. */
     long lastHeardMillis;
-    /** The wall clock at its client's last request. Unlike {@link #lastHeardMillis}, no outage moves it. */
+    /** The wall clock at its client's last request. Unlike {@link #lastHeardMillis}, no outage moves it. 0 if unknown. */
     long lastContactMillis;
     /** Those of the connection that it has lost. */
     Identities lastIdentities = Identities.NONE;
@@ -196,6 +196,7 @@ final class LocalSession implements ClientSession {
     /** Answers the handshake and lets requests in. If the connection has closed, the session waits for its client. */
     void welcome(Connection newConnection, SessionPasswords passwords) {
         if (tryBind(newConnection)) {
+            lastContactMillis = newConnection.channel.stats().establishedMillis;
             newConnection.channel.acceptSession(timeoutMillis, id, passwords.of(id), isReadOnly());
             newConnection.countSent();
         }
@@ -208,7 +209,6 @@ final class LocalSession implements ClientSession {
         }
         connection = newConnection;
         clientAddress = newConnection.channel.remoteAddress();
-        lastContactMillis = newConnection.channel.stats().establishedMillis;
         newConnection.setSession(this);
         return true;
     }

@@ -24,7 +24,7 @@ public record SessionDetails(
 
     /**
      * @param users each as {@code scheme:name}, separated by commas
-     * @param lastContactMillis the wall clock at its last request or ping
+     * @param lastContactMillis the wall clock at its last request or ping; 0 if it has sent none since a handover
      */
     public record Client(int port, String users, long lastContactMillis, boolean isConnected, long watchCount) {}
 
