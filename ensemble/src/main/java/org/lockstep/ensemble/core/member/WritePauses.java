@@ -1,7 +1,5 @@
 package org.lockstep.ensemble.core.member;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -11,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class WritePauses {
     private static final long NONE = Long.MAX_VALUE;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private long sinceNanos = NONE;
     /** A silence that is a pause only if the view ends. */
@@ -65,12 +64,12 @@ public final class WritePauses {
 
     /** The pause that this view has ended; 0 if it is unknown. */
     public long millisBefore(long viewId) {
-        return viewId == endedByViewId ? Math.max(1, NANOSECONDS.toMillis(viewChangeNanos)) : 0;
+        return viewId == endedByViewId ? Math.max(1, viewChangeNanos / NANOS_PER_MILLI) : 0;
     }
 
     /** The latest long pause that has ended without a view change; 0 if there was none since the last call. */
     public long takeLongPauseMillis() {
-        long millis = NANOSECONDS.toMillis(longPauseNanos);
+        long millis = longPauseNanos / NANOS_PER_MILLI;
         longPauseNanos = 0;
         return millis;
     }
