@@ -188,6 +188,8 @@ class TlsOnlyCommandsTest {
     private void runRemoteCommands(Operator operator, String target) throws Exception {
         expect(0, "3 of 3 voters are serving", operator, "status" + target);
         expect(0, "busiest znodes", operator, "top -n 1" + target);
+        expect(0, "begins: servers", operator, "events" + server);
+        expect(0, "connected", operator, "sessions" + server);
         expect(0, "created", operator, "history /secret" + target);
 
         String observer = "server.9=127.0.0.1:" + FreePorts.next() + ":" + FreePorts.next() + ":observer;;127.0.0.1:"

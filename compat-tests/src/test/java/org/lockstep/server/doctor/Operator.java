@@ -83,7 +83,7 @@ final class Operator {
 
     private String lockstep(List<String> arguments) {
         Stream<String> added = switch (arguments.get(0)) {
-            case "status", "history" -> Stream.of("--config=" + configDir());
+            case "status", "events", "sessions", "history" -> Stream.of("--config=" + configDir());
             case "top" -> Stream.of("--config=" + configDir(), "--iterations=1");
             default -> Stream.empty();
         };

@@ -108,7 +108,7 @@ class RunbookTest {
 
         firstCommand(shared)
                 .with("ID", "0x" + Long.toHexString(silent.sessionId()))
-                .sees("no contact for 4000 ms; its last address was .*127.0.0.1");
+                .sees("expired at .*no contact", "Address +127.0.0.1:", "Timeout +4000 ms");
     }
 
     @Entry("A lock is stuck")
@@ -118,10 +118,7 @@ class RunbookTest {
         holder.create("/locks/a/holder-", null, OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
         client(shared).create("/locks/a/waiter-", null, OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
 
-        firstCommand(shared).sees("holder-0000000000, waiter-0000000001");
-        new Operator(shared, commands.get(1))
-                .with("NAME", "holder-0000000000")
-                .sees("ephemeralOwner = " + session(holder));
+        firstCommand(shared).sees(session(holder) + " +connected +127.0.0.1:.*/holder-0+\n.*/waiter-0+1\n");
     }
 
     @Entry("A disk is full")
@@ -208,11 +205,12 @@ class RunbookTest {
         ZKUtil.deleteRecursive(client, "/app");
 
         firstCommand(shared).with("PATH", "/app").sees("deleted +session " + session(client) + " +/app\n");
-        new Operator(shared, commands.get(1))
+        new Operator(shared, commands.get(1)).with("ID", session(client)).sees("Address +127.0.0.1:");
+        new Operator(shared, commands.get(2))
                 .with("PATH", "/app")
                 .with("DIR", backups())
                 .sees("by session " + session(client), "3 znodes differ below /app; nothing was written");
-        String output = new Operator(shared, commands.get(2))
+        String output = new Operator(shared, commands.get(3))
                 .with("PATH", "/app")
                 .with("DIR", backups())
                 .run();
