@@ -111,8 +111,11 @@ class SessionsTest {
         assertEquals(TIMEOUT_MILLIS, rows.at("/0/timeout_ms").asInt());
         String address = rows.at("/0/address").asText();
         assertTrue(ensemble.server(1).word("stat").contains(address + "["), address);
-        for (String lookup : List.of(
-                "--id=" + id(holder), "--id=" + holder.getSessionId(), "--client=" + address, "--path=" + held)) {
+        // An earlier session may have had the same port.
+        JsonNode ofAddress = CommandResult.json(port, "sessions", "--client", address);
+        assertTrue(ofAddress.findValuesAsText("id").contains(id(holder)), ofAddress.toString());
+        assertEquals(Set.of(address), Set.copyOf(ofAddress.findValuesAsText("address")));
+        for (String lookup : List.of("--id=" + id(holder), "--id=" + holder.getSessionId(), "--path=" + held)) {
             assertEquals(
                     List.of(id(holder)),
                     CommandResult.json(port, "sessions", lookup).findValuesAsText("id"));

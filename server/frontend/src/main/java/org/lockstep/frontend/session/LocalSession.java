@@ -32,7 +32,7 @@ final class LocalSession implements ClientSession {
     private final @Nullable Origin readOnlyOrigin;
     /** By the monotonic clock. */
     long lastHeardMillis;
-    /** The wall clock at its client's last request. Unlike {@link #lastHeardMillis}, no outage moves it. 0 if unknown. */
+    /** The wall clock at its client's last request, or 0. Unlike {@link #lastHeardMillis}, no outage moves it. */
     long lastContactMillis;
     /** Those of the connection that it has lost. */
     Identities lastIdentities = Identities.NONE;
