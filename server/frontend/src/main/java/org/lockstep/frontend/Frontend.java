@@ -144,7 +144,7 @@ public final class Frontend implements ViewListener {
         Flushes flushes = new Flushes(unreadOutput, tasks);
         Admission admission = new Admission(order, options, clock, tasks, this::worstDiskLevel, audit::refused);
         replies = new Replies(order, admission, flushes, unreadOutput, stats, slow, clock);
-        ReplayGaps gaps = new ReplayGaps(() -> options().limits().expireOnEventGap(), 
+        ReplayGaps gaps = new ReplayGaps(() -> options().limits().expireOnEventGap(),
                 sessionId -> service.endSession(sessionId, "it may have missed watch events (expireOnEventGap)"), metrics);
         BooleanSupplier replaysEvents = () -> options().limits().eventReplay();
         positions = new EventPositions(order, clock, new PositionReports(order, clock, loop, service::isServing), replaysEvents);

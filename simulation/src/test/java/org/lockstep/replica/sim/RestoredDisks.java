@@ -91,7 +91,7 @@ final class RestoredDisks {
         return null;
     }
 
-    /** Some servers are killed while the restore is under way, and start again at once. */
+    /** Some servers are killed during the restore, and restart immediately. */
     private void interrupt() {
         for (int kills = 1 + random.nextInt(4); kills > 0; kills--) {
             Machine victim = machines.get(random.nextInt(machines.size()));
