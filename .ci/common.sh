@@ -1,7 +1,7 @@
 # Sourced by the scripts beside it, which run at the top of the repository.
 # shellcheck shell=bash
 
-readonly RELEASES_PAGE=docs/upgrading.md
+readonly RELEASES_PAGE=docs/reference/releases.md
 
 # Begins a step, and prints the times of the previous one. A step's own CPU time counts the processes that it has waited for.
 # That of the machine adds daemons and containers, but also the stages that run beside it.

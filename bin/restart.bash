@@ -1,4 +1,4 @@
-# Sourced by zkServer.sh: restart --when-safe and --keep-clients. See docs/operations.md.
+# Sourced by zkServer.sh: restart --when-safe and --keep-clients. See docs/tasks/rolling-restart.md.
 # shellcheck shell=bash
 
 readonly TIMEOUT_EXIT_CODE=75

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A local ensemble, for trying out: all servers on this machine, on the loopback address. For real servers see docs/operations.md.
+# A local ensemble, for trying out: all servers on this machine, on the loopback address. For real servers see docs/getting-started/three-hosts.md.
 # Each server has a directory DIR/N with its zoo.cfg, its data and its logs, and is run by bin/zkServer.sh.
 self=${BASH_SOURCE[0]}
 while [[ -L $self ]]; do link=$(readlink "$self") && [[ $link == /* ]] && self=$link || self=$(dirname "$self")/$link; done

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Starts, stops and asks a Lockstep server; commands, variables, messages and exit codes are those of ZooKeeper's script.
-# docs/troubleshooting.md has the table of exit codes.
+# docs/reference/messages.md has the table of exit codes.
 self=${BASH_SOURCE[0]}
 while [[ -L $self ]]; do link=$(readlink "$self") && [[ $link == /* ]] && self=$link || self=$(dirname "$self")/$link; done
 # shellcheck source=bin/common.bash
@@ -51,7 +51,7 @@ Options of restart:
   --when-safe       wait until the ensemble can spare this server and no other is restarting
   --timeout SECONDS exit with 75 if --when-safe has waited this long (default 1800)
 
-zoo.cfg is a path, or a file name in the configuration directory. See docs/operations.md.
+zoo.cfg is a path, or a file name in the configuration directory. See docs/tasks/start-and-stop.md.
 TEXT
 }
 

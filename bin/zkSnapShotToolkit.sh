@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs ZooKeeper's tool of this name on backups or other snapshots; see docs/cli.md.
+# Runs ZooKeeper's tool of this name on backups or other snapshots; see docs/reference/cli.md.
 self=${BASH_SOURCE[0]}
 while [[ -L $self ]]; do link=$(readlink "$self") && [[ $link == /* ]] && self=$link || self=$(dirname "$self")/$link; done
 # shellcheck source=bin/snapshots.bash

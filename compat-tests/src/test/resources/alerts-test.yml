@@ -20,7 +20,7 @@ tests:
             exp_annotations:
               summary: "No server of zk accepts writes"
               description: "Too few voters are up and can reach each other, or their disks hang. `lockstep status` shows what each server is waiting for."
-              runbook: docs/troubleshooting.md#writes-fail-or-hang
+              runbook: docs/tasks/troubleshooting.md#writes-fail-or-hang
       - eval_time: 3h
         alertname: EnsembleServesNobody
         exp_alerts:
@@ -28,7 +28,7 @@ tests:
             exp_annotations:
               summary: "No server of zk accepts writes"
               description: "Too few voters are up and can reach each other, or their disks hang. `lockstep status` shows what each server is waiting for."
-              runbook: docs/troubleshooting.md#writes-fail-or-hang
+              runbook: docs/tasks/troubleshooting.md#writes-fail-or-hang
       - {eval_time: 9m, alertname: ServerDown, exp_alerts: []}
       - eval_time: 3h
         alertname: ServerDown
@@ -37,12 +37,12 @@ tests:
             exp_annotations:
               summary: "a is not responding"
               description: "Prometheus cannot scrape this server. Run `lockstep status` before you restart any other."
-              runbook: docs/troubleshooting.md#a-server-does-not-return
+              runbook: docs/tasks/troubleshooting.md#a-server-does-not-return
           - exp_labels: {severity: warning, job: zk, instance: b}
             exp_annotations:
               summary: "b is not responding"
               description: "Prometheus cannot scrape this server. Run `lockstep status` before you restart any other."
-              runbook: docs/troubleshooting.md#a-server-does-not-return
+              runbook: docs/tasks/troubleshooting.md#a-server-does-not-return
   - name: all targets disappear, as pods do
     interval: 1m
     input_series:
@@ -56,7 +56,7 @@ tests:
             exp_annotations:
               summary: "No server of zk accepts writes"
               description: "Too few voters are up and can reach each other, or their disks hang. `lockstep status` shows what each server is waiting for."
-              runbook: docs/troubleshooting.md#writes-fail-or-hang
+              runbook: docs/tasks/troubleshooting.md#writes-fail-or-hang
       - eval_time: 65m
         alertname: EnsembleServesNobody
         exp_alerts:
@@ -64,7 +64,7 @@ tests:
             exp_annotations:
               summary: "No server of zk accepts writes"
               description: "Too few voters are up and can reach each other, or their disks hang. `lockstep status` shows what each server is waiting for."
-              runbook: docs/troubleshooting.md#writes-fail-or-hang
+              runbook: docs/tasks/troubleshooting.md#writes-fail-or-hang
       - {eval_time: 75m, alertname: EnsembleServesNobody, exp_alerts: []}
   - name: all servers go down and one comes back
     interval: 1m
@@ -79,7 +79,7 @@ tests:
             exp_annotations:
               summary: "No server of zk accepts writes"
               description: "Too few voters are up and can reach each other, or their disks hang. `lockstep status` shows what each server is waiting for."
-              runbook: docs/troubleshooting.md#writes-fail-or-hang
+              runbook: docs/tasks/troubleshooting.md#writes-fail-or-hang
       - {eval_time: 20m, alertname: EnsembleServesNobody, exp_alerts: []}
       - {eval_time: 20m, alertname: ServerDown, exp_alerts: []}
   - name: one server is down and another never came up
@@ -99,12 +99,12 @@ tests:
             exp_annotations:
               summary: "a is not responding"
               description: "Prometheus cannot scrape this server. Run `lockstep status` before you restart any other."
-              runbook: docs/troubleshooting.md#a-server-does-not-return
+              runbook: docs/tasks/troubleshooting.md#a-server-does-not-return
           - exp_labels: {severity: warning, job: zk, instance: c}
             exp_annotations:
               summary: "c is not responding"
               description: "Prometheus cannot scrape this server. Run `lockstep status` before you restart any other."
-              runbook: docs/troubleshooting.md#a-server-does-not-return
+              runbook: docs/tasks/troubleshooting.md#a-server-does-not-return
   - name: only a foreign job is down
     interval: 1m
     input_series:
@@ -133,7 +133,7 @@ tests:
             exp_annotations:
               summary: "No server of zk accepts writes"
               description: "Too few voters are up and can reach each other, or their disks hang. `lockstep status` shows what each server is waiting for."
-              runbook: docs/troubleshooting.md#writes-fail-or-hang
+              runbook: docs/tasks/troubleshooting.md#writes-fail-or-hang
       - {eval_time: 11m, alertname: ServerServesNobody, exp_alerts: []}
       - eval_time: 12m
         alertname: ServerServesNobody
@@ -142,7 +142,7 @@ tests:
             exp_annotations:
               summary: "a is running but accepts no writes"
               description: "Clients must write through another server. `lockstep status` gives the cause and the next step."
-              runbook: docs/troubleshooting.md#a-server-does-not-return
+              runbook: docs/tasks/troubleshooting.md#a-server-does-not-return
   - name: a server is read-only
     interval: 1m
     input_series:
@@ -157,7 +157,7 @@ tests:
             exp_annotations:
               summary: "No server of zk accepts writes"
               description: "Too few voters are up and can reach each other, or their disks hang. `lockstep status` shows what each server is waiting for."
-              runbook: docs/troubleshooting.md#writes-fail-or-hang
+              runbook: docs/tasks/troubleshooting.md#writes-fail-or-hang
       - {eval_time: 9m, alertname: ServerServesNobody, exp_alerts: []}
       - eval_time: 12m
         alertname: ServerServesNobody
@@ -166,7 +166,7 @@ tests:
             exp_annotations:
               summary: "a is running but accepts no writes"
               description: "Clients must write through another server. `lockstep status` gives the cause and the next step."
-              runbook: docs/troubleshooting.md#a-server-does-not-return
+              runbook: docs/tasks/troubleshooting.md#a-server-does-not-return
   - name: a voter is missing
     interval: 1m
     input_series:
@@ -185,7 +185,7 @@ tests:
             exp_annotations:
               summary: "1 voters of zk are neither in the view nor on standby"
               description: "Writes have fewer copies than usual. Do not restart another server now."
-              runbook: docs/troubleshooting.md#a-server-does-not-return
+              runbook: docs/tasks/troubleshooting.md#a-server-does-not-return
   - name: a is slow, b is pinned and c is distant
     interval: 1m
     input_series:
@@ -207,7 +207,7 @@ tests:
             exp_annotations:
               summary: "a has been on standby for 10 minutes"
               description: "Writes would wait for it if a member failed. `lockstep status` gives the reason. Check its CPU, heap, disk and network."
-              runbook: docs/troubleshooting.md#a-server-does-not-return
+              runbook: docs/tasks/troubleshooting.md#a-server-does-not-return
   - name: a member stays suspected
     interval: 1m
     input_series:
@@ -222,7 +222,7 @@ tests:
             exp_annotations:
               summary: "a suspects that a member has failed, and no new view has formed"
               description: "Writes wait until a majority of the voters agrees on a new view. Check that they are running and can reach each other."
-              runbook: docs/troubleshooting.md#writes-fail-or-hang
+              runbook: docs/tasks/troubleshooting.md#writes-fail-or-hang
   - name: views change often
     interval: 1m
     input_series:
@@ -238,7 +238,7 @@ tests:
             exp_annotations:
               summary: "a has changed views 10 times in 15 minutes"
               description: "Each view change pauses writes. Look for a server with pauses, a bad link or a slow disk."
-              runbook: docs/troubleshooting.md#writes-are-slow
+              runbook: docs/tasks/troubleshooting.md#writes-are-slow
       - {eval_time: 49m, alertname: ViewsChangeOften, exp_alerts: []}
   - name: fsyncs become slow
     interval: 1m
@@ -255,7 +255,7 @@ tests:
             exp_annotations:
               summary: "The p99 fsync latency on a is 1 s, which delays writes"
               description: "Durable writes wait for the fsyncs of a majority. Check this volume's IOPS limit, and what else uses it."
-              runbook: docs/troubleshooting.md#writes-are-slow
+              runbook: docs/tasks/troubleshooting.md#writes-are-slow
   - name: one fsync exceeds the threshold
     interval: 1m
     input_series:
@@ -269,7 +269,7 @@ tests:
             exp_annotations:
               summary: "An fsync of the log on a took longer than fsync.warningthresholdms"
               description: "The disk stalled, and writes may have waited for it. If this repeats, check the disk."
-              runbook: docs/troubleshooting.md#writes-are-slow
+              runbook: docs/tasks/troubleshooting.md#writes-are-slow
       - {eval_time: 20m, alertname: CommitsBeyondThreshold, exp_alerts: []}
   - name: writes become slow and then stop
     interval: 1m
@@ -289,7 +289,7 @@ tests:
             exp_annotations:
               summary: "The p99 write latency on a is 900 ms"
               description: "The cause can be on any member. `lockstep top` shows each server's disk speed and the busiest clients."
-              runbook: docs/troubleshooting.md#writes-are-slow
+              runbook: docs/tasks/troubleshooting.md#writes-are-slow
       - {eval_time: 30m, alertname: SlowWrites, exp_alerts: []}
   - name: requests pile up
     interval: 1m
@@ -307,7 +307,7 @@ tests:
             exp_annotations:
               summary: "900 requests are queued on a"
               description: "Writes arrive faster than they commit. Above globalOutstandingLimit, the server stops reading from clients."
-              runbook: docs/troubleshooting.md#writes-are-slow
+              runbook: docs/tasks/troubleshooting.md#writes-are-slow
   - name: a connection is rejected
     interval: 1m
     input_series:
@@ -323,7 +323,7 @@ tests:
             exp_annotations:
               summary: "a has rejected connections because of maxClientCnxns, maxCnxns or connection_throttle_tokens"
               description: "The log names the limit and the client. Look for a connection leak before you raise the limit."
-              runbook: docs/troubleshooting.md#connections-are-refused
+              runbook: docs/tasks/troubleshooting.md#connections-are-refused
       - {eval_time: 20m, alertname: ConnectionsRejected, exp_alerts: []}
   - name: clients are refused to keep file descriptors for storage
     interval: 1m
@@ -339,7 +339,7 @@ tests:
             exp_annotations:
               summary: "a has refused clients because of its limit of open files (ulimit -n)"
               description: "The remaining file descriptors are reserved for storage and peers. Look for a connection leak, or raise the limit."
-              runbook: docs/troubleshooting.md#connections-are-refused
+              runbook: docs/tasks/troubleshooting.md#connections-are-refused
       - {eval_time: 20m, alertname: NoFilesForClients, exp_alerts: []}
   - name: file descriptors run out
     interval: 1m
@@ -359,7 +359,7 @@ tests:
             exp_annotations:
               summary: "a is close to its limit of open files (ulimit -n)"
               description: "The server is about to refuse new clients, or already does. Look for a connection leak, or raise the limit."
-              runbook: docs/troubleshooting.md#connections-are-refused
+              runbook: docs/tasks/troubleshooting.md#connections-are-refused
   - name: the heap fills
     interval: 1m
     input_series:
@@ -378,7 +378,7 @@ tests:
             exp_annotations:
               summary: "The heap of a is nearly full"
               description: "Garbage collection can pause this server, and it exits if the heap runs out. Raise ZK_SERVER_HEAP on all servers."
-              runbook: docs/troubleshooting.md#memory-is-running-out
+              runbook: docs/tasks/troubleshooting.md#memory-is-running-out
   - name: the disk fills
     interval: 1m
     input_series:
@@ -392,7 +392,7 @@ tests:
             exp_annotations:
               summary: "The disk of a is nearly full"
               description: "Either this server leaves the view, so that one more failure can stop all writes, or all servers reject writes that add data. Free up space or delete znodes."
-              runbook: docs/troubleshooting.md#a-disk-is-full
+              runbook: docs/tasks/troubleshooting.md#a-disk-is-full
   - name: files are quarantined
     interval: 1m
     input_series:
@@ -406,7 +406,7 @@ tests:
             exp_annotations:
               summary: "a has quarantined data files"
               description: "Its data was damaged, or newer than the restored disks of the others. The alert lasts while a damaged-* or other-history-* directory exists."
-              runbook: docs/troubleshooting.md#data-is-damaged-or-lost
+              runbook: docs/tasks/troubleshooting.md#data-is-damaged-or-lost
   - name: files are deleted, and stay missing
     interval: 1m
     input_series:
@@ -421,7 +421,7 @@ tests:
             exp_annotations:
               summary: "Data files of a were deleted"
               description: "It restores them by itself, but a crash at that moment could lose data. Find the cleanup job, and exclude Lockstep's files."
-              runbook: docs/troubleshooting.md#files-were-deleted
+              runbook: docs/tasks/troubleshooting.md#files-were-deleted
       - {eval_time: 10m, alertname: DataFilesMissing, exp_alerts: []}
       - eval_time: 11m
         alertname: DataFilesMissing
@@ -430,7 +430,7 @@ tests:
             exp_annotations:
               summary: "a has not restored its deleted data files"
               description: "Only the running process still has their content. Do not restart it, and read its log."
-              runbook: docs/troubleshooting.md#files-were-deleted
+              runbook: docs/tasks/troubleshooting.md#files-were-deleted
   - name: the fsync policy becomes unsafe
     interval: 1m
     input_series:
@@ -444,7 +444,7 @@ tests:
             exp_annotations:
               summary: "a acknowledges writes before they are fsynced (fsyncPolicy)"
               description: "A power loss of all servers can lose the latest writes. If you accept that, silence this alert."
-              runbook: docs/troubleshooting.md#writes-are-not-fsynced
+              runbook: docs/tasks/troubleshooting.md#writes-are-not-fsynced
   - name: fsyncs fall behind
     interval: 1m
     input_series:
@@ -459,7 +459,7 @@ tests:
             exp_annotations:
               summary: "a reports acknowledged writes that are not fsynced after 6000 ms"
               description: "A power loss of all servers could lose them. Look for a slow disk on any member, and check maxUnsyncedMillis."
-              runbook: docs/troubleshooting.md#writes-are-not-fsynced
+              runbook: docs/tasks/troubleshooting.md#writes-are-not-fsynced
   - name: clients have seen lost writes
     interval: 1m
     input_series:
@@ -473,7 +473,7 @@ tests:
             exp_annotations:
               summary: "a has expired 2 sessions that saw writes which no longer exist"
               description: "All servers lost power, their volumes lost data, or older data was restored. The alert lasts until this server restarts."
-              runbook: docs/troubleshooting.md#data-is-damaged-or-lost
+              runbook: docs/tasks/troubleshooting.md#data-is-damaged-or-lost
   - name: a clock is wrong
     interval: 1m
     input_series:
@@ -488,7 +488,7 @@ tests:
             exp_annotations:
               summary: "The clock of a differs from the ensemble's time by 120000 ms"
               description: "Check NTP there. Znode times and TTLs are right as long as most voters have the right time."
-              runbook: docs/troubleshooting.md#a-clock-is-wrong
+              runbook: docs/tasks/troubleshooting.md#a-clock-is-wrong
   - name: a state is disputed
     interval: 1m
     input_series:
@@ -502,7 +502,7 @@ tests:
             exp_annotations:
               summary: "a may hold wrong data and cannot repair itself"
               description: "Clients may read different data at different servers. Start any missing voter, and read this server's log."
-              runbook: docs/troubleshooting.md#data-is-damaged-or-lost
+              runbook: docs/tasks/troubleshooting.md#data-is-damaged-or-lost
   - name: releases with the same name in different namespaces
     interval: 1m
     input_series:
@@ -520,7 +520,7 @@ tests:
             exp_annotations:
               summary: "No server of down/zk accepts writes"
               description: "Too few voters are up and can reach each other, or their disks hang. `lockstep status` shows what each server is waiting for."
-              runbook: docs/troubleshooting.md#writes-fail-or-hang
+              runbook: docs/tasks/troubleshooting.md#writes-fail-or-hang
       - eval_time: 3h
         alertname: ServerDown
         exp_alerts:
@@ -528,7 +528,7 @@ tests:
             exp_annotations:
               summary: "a is not responding"
               description: "Prometheus cannot scrape this server. Run `lockstep status` before you restart any other."
-              runbook: docs/troubleshooting.md#a-server-does-not-return
+              runbook: docs/tasks/troubleshooting.md#a-server-does-not-return
       - {eval_time: 3h, alertname: RequestsPileUp, exp_alerts: []}
   - name: budgets fill up
     interval: 1m
@@ -560,12 +560,12 @@ tests:
             exp_annotations:
               summary: "Watches would take over 55% of their memory on a if another server failed"
               description: "After a failover, clients whose watches do not fit are disconnected. Look for a leak, or raise the heap or watchBytes."
-              runbook: docs/troubleshooting.md#memory-is-running-out
+              runbook: docs/tasks/troubleshooting.md#memory-is-running-out
           - exp_labels: {severity: warning, job: standalone, instance: a}
             exp_annotations:
               summary: "Watches would take over 55% of their memory on a if another server failed"
               description: "After a failover, clients whose watches do not fit are disconnected. Look for a leak, or raise the heap or watchBytes."
-              runbook: docs/troubleshooting.md#memory-is-running-out
+              runbook: docs/tasks/troubleshooting.md#memory-is-running-out
       - {eval_time: 9m, alertname: EphemeralsNearLimit, exp_alerts: []}
       - eval_time: 17m
         alertname: EphemeralsNearLimit
@@ -574,7 +574,7 @@ tests:
             exp_annotations:
               summary: "Ephemerals take over 80% of their memory on a"
               description: "At the limit, creating an ephemeral fails with BADARGUMENTS. Look for a leak, or raise the heap or ephemeralBytes."
-              runbook: docs/troubleshooting.md#memory-is-running-out
+              runbook: docs/tasks/troubleshooting.md#memory-is-running-out
       - {eval_time: 9m, alertname: ClientNearLimit, exp_alerts: []}
       - eval_time: 17m
         alertname: ClientNearLimit
@@ -583,7 +583,7 @@ tests:
             exp_annotations:
               summary: "A client of a has over 80% of the watches or ephemerals that one client may have"
               description: "At the limit, a new watch disconnects that client, and a new ephemeral fails. Check it for a leak, or raise the heap."
-              runbook: docs/troubleshooting.md#memory-is-running-out
+              runbook: docs/tasks/troubleshooting.md#memory-is-running-out
       - {eval_time: 9m, alertname: WatchesRefused, exp_alerts: []}
       - eval_time: 17m
         alertname: WatchesRefused
@@ -592,7 +592,7 @@ tests:
             exp_annotations:
               summary: "a has no memory for more watches, and disconnects clients"
               description: "A client that keeps being refused loses its session and its locks. Look for a leak, or raise the heap or watchBytes."
-              runbook: docs/troubleshooting.md#memory-is-running-out
+              runbook: docs/tasks/troubleshooting.md#memory-is-running-out
       - {eval_time: 9m, alertname: DiskFillingUp, exp_alerts: []}
       - eval_time: 17m
         alertname: DiskFillingUp
@@ -601,7 +601,7 @@ tests:
             exp_annotations:
               summary: "The disk of a is 80% of the way to its reserve"
               description: "At 100%, this server leaves the view, or all servers reject writes that add data. Enlarge the disk or delete znodes."
-              runbook: docs/troubleshooting.md#a-disk-is-full
+              runbook: docs/tasks/troubleshooting.md#a-disk-is-full
   - name: an edited server list outlasts a rolling restart
     interval: 1m
     input_series:
@@ -615,7 +615,7 @@ tests:
             exp_annotations:
               summary: "a reports a server list that is not in force"
               description: "The old membership still applies, so retire no server. `lockstep status` shows what the edited list needs."
-              runbook: docs/troubleshooting.md#a-server-list-is-not-in-force
+              runbook: docs/tasks/troubleshooting.md#a-server-list-is-not-in-force
   - name: a certificate expires and is then renewed, while another is renewed a little late
     interval: 1m
     input_series:
@@ -631,7 +631,7 @@ tests:
             exp_annotations:
               summary: "A TLS certificate that a uses expires soon"
               description: "New connections will fail once it has expired. `lockstep doctor` on that server names the certificate and its file."
-              runbook: docs/troubleshooting.md#a-certificate-expires
+              runbook: docs/tasks/troubleshooting.md#a-certificate-expires
       - {eval_time: 16m, alertname: CertificateExpired, exp_alerts: []}
       - eval_time: 20m
         alertname: CertificateExpired
@@ -640,7 +640,7 @@ tests:
             exp_annotations:
               summary: "A TLS certificate that a uses has expired"
               description: "Clients and servers that check it cannot reconnect. Renew it before you restart any server; `lockstep doctor` names it."
-              runbook: docs/troubleshooting.md#a-certificate-expires
+              runbook: docs/tasks/troubleshooting.md#a-certificate-expires
       - {eval_time: 20m, alertname: CertificateExpiresSoon, exp_alerts: []}
       - {eval_time: 30m, alertname: CertificateExpired, exp_alerts: []}
   - name: a backup stalls and recovers
@@ -657,7 +657,7 @@ tests:
             exp_annotations:
               summary: "The backup zk-backup cannot restore recent writes"
               description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
-              runbook: docs/troubleshooting.md#the-backup-is-too-old
+              runbook: docs/tasks/troubleshooting.md#the-backup-is-too-old
       - {eval_time: 41m, alertname: BackupTooOld, exp_alerts: []}
   - name: a backup dies and stays down
     interval: 1m
@@ -672,7 +672,7 @@ tests:
             exp_annotations:
               summary: "The backup zk-backup cannot restore recent writes"
               description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
-              runbook: docs/troubleshooting.md#the-backup-is-too-old
+              runbook: docs/tasks/troubleshooting.md#the-backup-is-too-old
       - {eval_time: 21m, alertname: ServerDown, exp_alerts: []}
       - eval_time: 25h
         alertname: BackupTooOld
@@ -681,7 +681,7 @@ tests:
             exp_annotations:
               summary: "The backup zk-backup cannot restore recent writes"
               description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
-              runbook: docs/troubleshooting.md#the-backup-is-too-old
+              runbook: docs/tasks/troubleshooting.md#the-backup-is-too-old
   - name: a backup is removed together with its ensemble
     interval: 1m
     input_series:
@@ -695,7 +695,7 @@ tests:
             exp_annotations:
               summary: "The backup zk-backup cannot restore recent writes"
               description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
-              runbook: docs/troubleshooting.md#the-backup-is-too-old
+              runbook: docs/tasks/troubleshooting.md#the-backup-is-too-old
       - {eval_time: 25h, alertname: BackupTooOld, exp_alerts: []}
   - name: the target of a backup vanishes beside a running ensemble, and another is retired
     interval: 1m
@@ -711,7 +711,7 @@ tests:
             exp_annotations:
               summary: "The backup zk-backup cannot restore recent writes"
               description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
-              runbook: docs/troubleshooting.md#the-backup-is-too-old
+              runbook: docs/tasks/troubleshooting.md#the-backup-is-too-old
   - name: backups that never ran
     interval: 1m
     input_series:
@@ -728,17 +728,17 @@ tests:
             exp_annotations:
               summary: "The backup lockstep-backup cannot restore recent writes"
               description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
-              runbook: docs/troubleshooting.md#the-backup-is-too-old
+              runbook: docs/tasks/troubleshooting.md#the-backup-is-too-old
           - exp_labels: {severity: warning, job: zk-backup}
             exp_annotations:
               summary: "The backup zk-backup cannot restore recent writes"
               description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
-              runbook: docs/troubleshooting.md#the-backup-is-too-old
+              runbook: docs/tasks/troubleshooting.md#the-backup-is-too-old
           - exp_labels: {severity: warning, job: locks-backup, namespace: n}
             exp_annotations:
               summary: "The backup n/locks-backup cannot restore recent writes"
               description: "Its process is down, its disk is full, or no server sends it the log. The backup's own log names the cause."
-              runbook: docs/troubleshooting.md#the-backup-is-too-old
+              runbook: docs/tasks/troubleshooting.md#the-backup-is-too-old
   - name: an ensemble without backups, beside another program's backup
     interval: 1m
     input_series:

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Writes zoo.cfg and myid from the variables that ZooKeeper's official image knows, unless they are there already, and runs the
-# command, if there is one. Wrappers also source this file. docs/install.md lists the variables.
+# command, if there is one. Wrappers also source this file. docs/getting-started/install.md lists the variables.
 set -e
 
 CONF=${ZOO_CONF_DIR:-/conf}

@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains installing, scaling and TLS.
+# docs/getting-started/kubernetes.md explains installing, scaling and TLS.
 
 # The Service and the StatefulSet are named RELEASE-lockstep. nameOverride replaces 'lockstep', and fullnameOverride the whole name.
 # Set them only when you install: a new name means new, empty volumes.
@@ -25,7 +25,7 @@ storage:
   # Empty means the cluster's default.
   className: ""
 
-# The requests suit a small installation. For a busy one, see the sizes in docs/production.md.
+# The requests suit a small installation. For a busy one, see the sizes in docs/tasks/production.md.
 resources:
   requests: {cpu: 200m, memory: 384Mi}
   limits: {memory: 2Gi}
@@ -33,7 +33,7 @@ resources:
 heapMegabytes: 1000
 jvmFlags: []
 
-# Settings for zoo.cfg, which override the chart's own. See docs/settings.md.
+# Settings for zoo.cfg, which override the chart's own. See docs/reference/settings.md.
 config: {}
 
 # The clients' Service.

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A user's project. ConsumerBuildTest copies it, inserts the dependency from docs/testing.md, and builds each profile. -->
+<!-- A user's project. ConsumerBuildTest copies it, inserts the dependency from docs/getting-started/testing.md, and builds each profile. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>

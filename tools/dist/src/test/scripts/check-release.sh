@@ -106,7 +106,7 @@ a_fresh_project_runs_the_examples() {
     local project=$scratch/project
     cp -r tools/dist/src/test/consumer "$project"
     cp -r "$home/examples/src" "$project"
-    xml_in_page testing.md >"$scratch/dependency.xml"
+    xml_in_page getting-started/testing.md >"$scratch/dependency.xml"
     xml_in_page internals/releasing.md | sed "s,/path/to/release,$release," >"$scratch/repository.xml"
     sed -i -e "/<!-- lockstep-testing -->/r $scratch/dependency.xml" -e "/<\/name>/r $scratch/repository.xml" "$project/pom.xml"
     (cd "$project" && MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1" \

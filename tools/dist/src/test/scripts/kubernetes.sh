@@ -358,7 +358,7 @@ scenario_manifest() {
     uninstall kubectl delete --filename "$MANIFEST" --wait=false
 }
 
-# replace_statefulset SED_SCRIPT: edits zookeeper.yaml, and takes the steps of docs/clickhouse.md.
+# replace_statefulset SED_SCRIPT: edits zookeeper.yaml, and takes the steps of docs/tasks/clickhouse.md.
 replace_statefulset() {
     sed -i "$1" zookeeper.yaml
     kubectl delete statefulset zookeeper --cascade=foreground
@@ -397,7 +397,7 @@ selects_role() { [[ $(kubectl get service "$name" --output 'jsonpath={.spec.sele
 
 migrate() { kubectl exec -i zookeeper-0 -- env JVMFLAGS=-Xmx256m lockstep migrate "$@" --server localhost:2191; }
 
-# Takes the steps of docs/migration.md.
+# Takes the steps of docs/tasks/migration.md.
 scenario_migration() {
     local service ordinal followers=() gone=''
     name=zookeeper

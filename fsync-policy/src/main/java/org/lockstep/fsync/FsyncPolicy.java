@@ -1,7 +1,7 @@
 package org.lockstep.fsync;
 
 /**
- * When a slot is fsynced, and so what a client's reply promises. docs/fsync-policy.md has the whole table.
+ * When a slot is fsynced, and so what a client's reply promises. docs/reference/fsync-policy.md has the whole table.
  *
  * <p>Whoever needs to know something of a policy asks it here, so that another one would be another constant and its column there.
  */

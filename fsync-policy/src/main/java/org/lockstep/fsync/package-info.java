@@ -1,2 +1,2 @@
-/** When writes are fsynced: durable, no-sync, write-barrier. Pure; docs/fsync-policy.md says what each can lose. */
+/** When writes are fsynced: durable, no-sync, write-barrier. Pure; docs/reference/fsync-policy.md says what each can lose. */
 package org.lockstep.fsync;

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class FsyncPolicyTest {
-    private static final Path DOCUMENT = Path.of("..", "docs", "fsync-policy.md");
+    private static final Path DOCUMENT = Path.of("..", "docs", "reference", "fsync-policy.md");
 
     @Test
     void everyPolicyIsFoundByItsKey() {

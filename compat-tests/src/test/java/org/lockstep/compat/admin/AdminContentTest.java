@@ -55,7 +55,7 @@ import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class AdminContentTest {
-    /** The differences that docs/compatibility.md lists. Each must occur. */
+    /** The differences that docs/reference/compatibility.md lists. Each must occur. */
     private static final List<Pattern> ACCEPTED = patterns(
             // Lockstep's own lines
             "lockstep (srvr|stat): (View: .*|Role: member)",

@@ -46,7 +46,7 @@ final class JmxComparison {
     }
 
     static void assertTheManualNamesTheExceptions() throws Exception {
-        String manual = Files.readString(Path.of("..", "docs", "compatibility.md"));
+        String manual = Files.readString(Path.of("..", "docs", "reference", "compatibility.md"));
         assertTrue(manual.contains("`" + MISSING_BEANS + "`"));
         MISSING.forEach(member -> assertTrue(manual.contains("`" + member + "`"), member));
     }

@@ -36,7 +36,7 @@ class PeerSaslTest {
         });
     }
 
-    /** As docs/security.md has it, from the middle of the second round on; then one server loses what it proves itself with. */
+    /** As docs/reference/security.md has it, from the middle of the second round on; then one server loses what it proves itself with. */
     @Tag("release")
     @Test
     void anEnsembleGoesOverToPasswordsWhileItServes() throws Exception {

@@ -44,7 +44,7 @@ class PeerTlsTest {
                 .set("ssl.quorum.trustStore.location", keys.trustFile("pem").toString());
     }
 
-    /** The three rounds of TLS and of SASL (docs/security.md) in one: clients notice nothing but lost connections. */
+    /** The three rounds of TLS and of SASL (docs/reference/security.md) in one: clients notice nothing but lost connections. */
     @Test
     void anEnsembleGoesOverToTlsAndSaslWhileItServes() throws Exception {
         Path jaas = Files.writeString(directory.resolve("jaas.conf"), """

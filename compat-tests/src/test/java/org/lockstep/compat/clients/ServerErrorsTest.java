@@ -43,7 +43,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /**
  * What a Lockstep server says when it cannot start: one line on standard error that names the thing and the remedy, the exit code
- * that docs/troubleshooting.md gives, and nothing changed on the disk.
+ * that docs/reference/messages.md gives, and nothing changed on the disk.
  */
 @Tag("slow")
 class ServerErrorsTest {

@@ -19,7 +19,7 @@ import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerProcess;
 
 /**
- * An ensemble gets a secret for its session passwords while it serves, as docs/security.md has it: no session is lost, none
+ * An ensemble gets a secret for its session passwords while it serves, as docs/reference/security.md has it: no session is lost, none
  * can be stolen.
  */
 @Tag("slow")

@@ -4,7 +4,7 @@ import org.lockstep.wire.OpCode;
 
 /**
  * Where Lockstep does on purpose what ZooKeeper does not, and how programs keep clear of it. {@link KnownDifferencesTest} shows
- * each on both servers; {@code docs/compatibility.md} tells users.
+ * each on both servers; {@code docs/reference/compatibility.md} tells users.
  *
  * <ul>
  *   <li>A resumption with a wrong password leaves the live connection alone. Programs try it only on sessions that nobody is

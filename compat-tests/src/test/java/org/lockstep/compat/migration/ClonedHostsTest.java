@@ -49,7 +49,7 @@ class ClonedHostsTest {
         zkCli(original, "create", "/old").assertOk("Created /old");
         LabHosts.list(lab.staging, lab.production);
 
-        new ManualProcedure("backup.md", "Clone an ensemble")
+        new ManualProcedure("tasks/clone-an-ensemble.md", "Clone an ensemble")
                 .step(
                         "Install this release",
                         () -> lab.staging.forEach(host -> Release.installThisBuild(host.options())))

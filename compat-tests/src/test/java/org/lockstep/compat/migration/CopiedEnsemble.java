@@ -348,7 +348,7 @@ final class CopiedEnsemble implements AutoCloseable {
                 .run(command, line.toArray(String[]::new));
     }
 
-    /** The steps of docs/recovery.md. */
+    /** The steps of docs/tasks/recovery.md. */
     void recoverFrom(int survivor) throws Exception {
         stop(running());
         Run report = zkServer(survivor, "recover", "--yes");

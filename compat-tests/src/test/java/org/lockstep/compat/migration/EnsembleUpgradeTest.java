@@ -27,7 +27,7 @@ import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.files.FeatureLevelMark;
 
-/** The procedures of docs/upgrading.md for three servers, with the real earlier releases. */
+/** The procedures of docs/tasks/upgrading.md for three servers, with the real earlier releases. */
 @Tag("slow")
 class EnsembleUpgradeTest {
     private static final int SERVERS = 3;

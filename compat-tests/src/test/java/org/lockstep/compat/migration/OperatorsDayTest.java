@@ -37,7 +37,7 @@ import org.lockstep.compat.servers.EnsembleProcesses.Place;
 import org.lockstep.wire.door.FreePorts;
 
 /**
- * The steps of docs/migration.md and backup.md, by the scripts of {@code bin/}, while clients write: from ZooKeeper to Lockstep, a backup, a
+ * The steps of docs/tasks/migration.md and back-up.md, by the scripts of {@code bin/}, while clients write: from ZooKeeper to Lockstep, a backup, a
  * mistake and its remedy, a rolling restart, and back to ZooKeeper.
  */
 @Tag("slow")

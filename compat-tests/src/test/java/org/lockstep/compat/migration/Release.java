@@ -18,7 +18,7 @@ import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.FeatureLevelMark;
 
-/** An earlier release that docs/upgrading.md names, built from the git history into {@code home}. */
+/** An earlier release that docs/reference/releases.md names, built from the git history into {@code home}. */
 public record Release(String commit, Path home) {
     private static final int EXIT_DATA_DIRECTORY = 3;
 

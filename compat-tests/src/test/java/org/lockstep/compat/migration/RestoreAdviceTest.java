@@ -159,7 +159,7 @@ class RestoreAdviceTest {
         ensemble.wipe(1, 3);
         ensemble.restore(2);
         ensemble.launch(1, 2, 3);
-        assertAdvises(2, "empty disk", "docs/recovery.md");
+        assertAdvises(2, "empty disk", "docs/tasks/recovery.md");
 
         ensemble.recoverFrom(2);
         ensemble.assertAllHave("old");

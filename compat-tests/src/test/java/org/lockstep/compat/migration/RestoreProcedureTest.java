@@ -23,7 +23,7 @@ class RestoreProcedureTest {
             ensemble.start(1, 2, 3, 4);
             ensemble.write(4, "lost");
 
-            new ManualProcedure("backup.md", "Restore the disks")
+            new ManualProcedure("tasks/restore-disks.md", "Restore the disks")
                     .step("Stop all servers", () -> ensemble.stop(1, 2, 3, 4))
                     .step("Empty every server that has no copy", () -> ensemble.wipe(4))
                     .step("Put back the server lists", () -> letFourthServerVote(ensemble, false))

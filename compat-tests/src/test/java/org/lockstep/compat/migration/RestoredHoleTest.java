@@ -29,7 +29,7 @@ import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.directory.DirectoryReplacement;
 
 /**
- * "Restore only some servers" in docs/backup.md, with a snapshot of server 2 that has the last write but not the one
+ * "Restore only some servers" in docs/tasks/restore-disks.md, with a snapshot of server 2 that has the last write but not the one
  * before it. {@link LogWithHole} describes the disks. They are made once, and each test starts from copies of them.
  */
 @Tag("slow")
@@ -140,7 +140,7 @@ class RestoredHoleTest {
         assertAllHave(OLD, FIRST, SECOND);
     }
 
-    /** "Get newer writes back" in docs/backup.md. */
+    /** "Get newer writes back" in docs/tasks/restore-disks.md. */
     private void recoverOtherHistory(int id) throws Exception {
         ensemble.stop(ensemble.running());
         Path dataDir = ensemble.server(id).dataDir();

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The runbook in docs/troubleshooting.md. */
+/** The runbook in docs/tasks/troubleshooting.md. */
 final class Runbook {
     /** A code span that follows the word "run", or that starts with one of Lockstep's programs. */
     private static final Pattern COMMAND = Pattern.compile("(?:\\b[Rr]un |(?=`(?:lockstep|zk\\w+\\.sh) ))`([^`]+)`");
@@ -30,7 +30,7 @@ final class Runbook {
 
     /** The commands in the numbered steps of each entry, by its title. */
     static Map<String, List<String>> commands() throws IOException {
-        String page = Files.readString(Path.of("../docs/troubleshooting.md"));
+        String page = Files.readString(Path.of("../docs/tasks/troubleshooting.md"));
         List<String> parts = List.of(page.split("\n## Runbook\n")[1].split("\n## ")[0].split("\n### "));
         Map<String, List<String>> commands = new LinkedHashMap<>();
         for (String entry : parts.subList(1, parts.size())) {

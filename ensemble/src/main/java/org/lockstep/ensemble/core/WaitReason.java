@@ -32,16 +32,16 @@ public enum WaitReason {
             case NO_MAJORITY, CUT_OFF ->
                 "If the missing voters are running, check the network to their peer ports."
                         + " Otherwise start them with their data."
-                        + " If a majority of the disks is lost for good, see docs/recovery.md.";
+                        + " If a majority of the disks is lost for good, see docs/tasks/recovery.md.";
             case NO_VIEW -> "If this lasts, start any missing voter, and check the voters' disks and logs.";
             case OTHER_HISTORY ->
                 "Empty every server that became a voter after the copies. Then start any missing voter: the history"
                         + " that has a majority serves. If none has, stop all servers"
-                        + " and run zkServer.sh recover on the one whose data you want (docs/recovery.md).";
+                        + " and run zkServer.sh recover on the one whose data you want (docs/tasks/recovery.md).";
             case OTHER_HISTORY_SERVES ->
                 "Another history is serving. Do not start the missing voters with their data, or two ensembles may"
                         + " take writes. Stop the servers of the history that you do not want, and move lockstep-3"
-                        + " out of their dataDir and dataLogDir (docs/backup.md).";
+                        + " out of their dataDir and dataLogDir (docs/tasks/restore-disks.md).";
             case CLONED_DISK -> "Give it a data directory of its own.";
             case LOW_DISK -> "Free up disk space, or delete znodes. It returns by itself.";
         };

@@ -217,7 +217,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         LOG.error("The data of this server is from another history than the ensemble's, because other disks were restored from older "
                 + "copies. It was moved to {}, and this server rejoins with an empty data directory. That folder may have writes that "
                 + "the ensemble lacks. To go back to them, stop all servers, put its lockstep-3 in place of the new one (in dataLogDir "
-                + "too), and run zkServer.sh recover here. Otherwise delete it (docs/backup.md)",
+                + "too), and run zkServer.sh recover here. Otherwise delete it (docs/tasks/restore-disks.md)",
                 moveAside(options, SetAside.OTHER_HISTORY));
     }
 
@@ -280,7 +280,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
             String advice = hadEnsemble
                     ? "Keep that folder until this server is serving. If no voter has data of its own, they all wait: stop them, put the "
                             + "folder in place of the new lockstep-3 (in dataLogDir too), and run zkServer.sh recover on this server only "
-                            + "(docs/recovery.md)"
+                            + "(docs/tasks/recovery.md)"
                     : "You can delete that folder";
             LOG.warn("{} was created by server {}, so it was moved to {}. This server starts with an empty data directory and gets the "
                     + "data from its ensemble. {}", directory, serverId, folder, advice);

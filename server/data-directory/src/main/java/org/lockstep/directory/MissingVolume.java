@@ -58,7 +58,7 @@ public final class MissingVolume {
                         + " good and a majority of the ensemble is serving, move "
                         + dataDir.resolve(DirectoryFormat.NAME) + " away, and this server copies their data."
                         + " Otherwise run zkServer.sh recover, which keeps the last checkpoint and loses any later"
-                        + " writes (docs/recovery.md)");
+                        + " writes (docs/tasks/recovery.md)");
     }
 
     static DataDirectoryException ofState(Path dataDir, Path dataLogDir) {

@@ -40,7 +40,7 @@ final class MixedData {
         copiesIn(directory)
                 .forEach(copy -> LOG.warn(
                         "{} is a data directory inside this server's own, and is not used. To start from it, stop the server and"
-                                + " put it in place of {} (docs/operations.md#replaced-data)",
+                                + " put it in place of {} (docs/reference/disks.md#replaced-data)",
                         copy,
                         directory));
         if (Files.exists(directory.resolve(MARK))) {
@@ -49,7 +49,7 @@ final class MixedData {
                     "the data of this server was replaced only in part while it was running, and " + directory
                             + " still has files that it was writing; nothing was changed. With the server stopped, move"
                             + " that directory away and put the copy in its place. To start from its files as they are,"
-                            + " delete " + MARK + " there instead (docs/operations.md#replaced-data)");
+                            + " delete " + MARK + " there instead (docs/reference/disks.md#replaced-data)");
         }
     }
 

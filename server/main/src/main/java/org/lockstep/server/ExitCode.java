@@ -1,6 +1,6 @@
 package org.lockstep.server;
 
-/** What the process's exit code means. 0 to 3 and 14 are ZooKeeper's; docs/troubleshooting.md lists them for operators. */
+/** What the process's exit code means. 0 to 3 and 14 are ZooKeeper's; docs/reference/messages.md lists them for operators. */
 public enum ExitCode {
     /** Ended on request. */
     OK(0),

@@ -71,7 +71,7 @@ final class HandoverChecks {
         Path format = dataDir.resolve(DirectoryFormat.NAME).resolve("FORMAT");
         if (Files.notExists(format)) {
             throw HandoverException.failed(format + " was deleted or moved. A running server restores its files: wait"
-                    + " until its log says so, and then try again (docs/troubleshooting.md#files-were-deleted)");
+                    + " until its log says so, and then try again (docs/tasks/troubleshooting.md#files-were-deleted)");
         }
     }
 

@@ -104,7 +104,7 @@ final class LiveServerFacts implements ServerFacts {
             return report;
         }
         String advice = report.nextStep() + " This server has quarantined its data. If all servers have, stop them and run zkServer.sh "
-                + "recover (docs/recovery.md).";
+                + "recover (docs/tasks/recovery.md).";
         return new RoleReport(report.role(), report.cause(), advice.strip(), report.ready(), report.wantsClients());
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Keeps docs/troubleshooting.md in step with the server's messages, exit codes and alerts. */
+/** Keeps the runbook and docs/reference/messages.md in step with the messages, exit codes and alerts. */
 class TroubleshootingPageTest {
     private static final Path ROOT = Path.of("../..");
     private static final List<String> MODULES = List.of(
@@ -41,10 +41,12 @@ class TroubleshootingPageTest {
     private static final List<String> LITERALS = new ArrayList<>();
 
     private static List<String> page;
+    private static List<String> messagesPage;
 
     @BeforeAll
     static void readPageAndSources() throws IOException {
-        page = Files.readAllLines(ROOT.resolve("docs/troubleshooting.md"));
+        page = Files.readAllLines(ROOT.resolve("docs/tasks/troubleshooting.md"));
+        messagesPage = Files.readAllLines(ROOT.resolve("docs/reference/messages.md"));
         for (String module : MODULES) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module))) {
                 for (Path file : files.filter(each -> each.toString().matches(".*/src/main/java/.*\\.java"))
@@ -101,7 +103,7 @@ class TroubleshootingPageTest {
         List<String> links = runbook()
                 .filter(line -> line.startsWith("### "))
                 .map(line -> line.substring("### ".length()).toLowerCase(Locale.ROOT))
-                .map(title -> "runbook: docs/troubleshooting.md#" + title.replace(' ', '-'))
+                .map(title -> "runbook: docs/tasks/troubleshooting.md#" + title.replace(' ', '-'))
                 .toList();
         String rules = Files.readString(ROOT.resolve("conf/alerts.yml"));
         List<String> alerts = Arrays.stream(rules.split("- alert: ")).skip(1).toList();
@@ -139,7 +141,7 @@ class TroubleshootingPageTest {
     private static List<String> firstColumn(String heading) {
         List<String> cells = new ArrayList<>();
         boolean inTable = false;
-        for (String line : page) {
+        for (String line : messagesPage) {
             if (line.startsWith("| " + heading + " |")) {
                 inTable = true;
             } else if (!line.startsWith("|")) {

@@ -50,7 +50,7 @@ public final class DiskOwnership {
                     storage.path() + " belongs to server " + other.getAsInt() + " of an ensemble, but the"
                             + " configuration is that of a standalone server; nothing was changed. Restore the"
                             + " server.N lines. To serve this data without the other servers, stop them for good"
-                            + " and run zkServer.sh recover (docs/recovery.md)");
+                            + " and run zkServer.sh recover (docs/tasks/recovery.md)");
         }
         if (other.isPresent()) {
             throw StartRefusedException.foreign(
@@ -71,13 +71,13 @@ public final class DiskOwnership {
 
     /** What to do with another server's directories. A copy may be all that is left of the data. */
     public static String advice(Path state, Path log) {
-        return "If it is the original, correct myid or the server.N lines; to give it another id, follow \"Renumber"
-                + " servers\" in docs/operations.md."
+        return "If it is the original, correct myid or the server.N lines; to give it another id, follow"
+                + " docs/tasks/renumber-servers.md."
                 + " If it is a copy, and the other servers in those lines are serving or each have their own data,"
                 + " move " + (state.equals(log) ? state : state + " and " + log)
                 + " away and start again: this server then gets the data from them."
                 + " If they have the same data directory as this one, or none, keep it: stop them, run zkServer.sh recover on this"
-                + " server only, and follow its instructions (docs/recovery.md)";
+                + " server only, and follow its instructions (docs/tasks/recovery.md)";
     }
 
     /** The newest decided view; null if this disk has only learned of it, as an observer or while catching up. */

@@ -242,7 +242,7 @@ final class DiskRepair {
             LOG.warn(
                     "This data directory is empty and belongs to an existing ensemble: waiting for data from the other"
                             + " servers. If all of them have quarantined their data, stop them and run zkServer.sh recover"
-                            + " (docs/recovery.md). To let this one take part in the first view of a new, empty ensemble"
+                            + " (docs/tasks/recovery.md). To let this one take part in the first view of a new, empty ensemble"
                             + " instead, remove REPLACES-DAMAGED from {}",
                     storage.path());
         }

@@ -23,7 +23,7 @@ final class LossGuard {
             throw StartRefusedException.damaged(missing.description() + ". Check the disk that holds "
                     + storage.logPath()
                     + ". Then restore a backup, or run zkServer.sh recover to accept the loss and keep the"
-                    + " rest (docs/recovery.md)");
+                    + " rest (docs/tasks/recovery.md)");
         }
     }
 }

@@ -28,7 +28,7 @@ final class MembershipWatch implements AutoCloseable {
     private static final int GUARD_POLL_MILLIS = 25;
     private static final int MAJORITY_WAIT_TIMEOUTS = 10;
     private static final String LAST_RESORT = "If too many disks are lost for good, stop all servers and run"
-            + " zkServer.sh recover on the one with the newest data (docs/recovery.md).";
+            + " zkServer.sh recover on the one with the newest data (docs/tasks/recovery.md).";
 
     private final MainLoop loop;
     private final ServerMembership membership;

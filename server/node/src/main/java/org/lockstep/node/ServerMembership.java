@@ -258,7 +258,7 @@ final class ServerMembership {
                 + "; list the server.N lines that it was used with, or use an"
                 + " empty directory. To serve this data"
                 + " without the other servers, stop them for good and run"
-                + " zkServer.sh recover (docs/recovery.md)");
+                + " zkServer.sh recover (docs/tasks/recovery.md)");
     }
 
     /**

@@ -23,7 +23,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.disk.Positions;
 
-/** Reads the tables of docs/fsync-policy.md, inflicts each row's failure under each policy, and checks the cell. */
+/** Reads the tables of docs/reference/fsync-policy.md, inflicts each row's failure under each policy, and checks the cell. */
 @Tag("slow")
 class LossTableTest {
     private static final int SEEDS = Integer.getInteger("replica.lossSeeds", 4);
@@ -79,7 +79,7 @@ class LossTableTest {
     record Cell(boolean standalone, String failure, FsyncPolicy policy, String loss) {}
 
     static List<Cell> cells() throws IOException {
-        String page = Files.readString(Path.of("../docs/fsync-policy.md"));
+        String page = Files.readString(Path.of("../docs/reference/fsync-policy.md"));
         String tables = page.substring(page.indexOf("### Standalone server"), page.indexOf("### A volume that"));
         List<Cell> cells = new ArrayList<>();
         for (String line : tables.lines().toList()) {

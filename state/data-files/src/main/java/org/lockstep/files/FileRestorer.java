@@ -279,7 +279,7 @@ public final class FileRestorer {
         if (!newlyDeleted.isEmpty()) {
             LOG.error(
                     "Files of this server were deleted or moved: {}. Stop any cleanup job that covers them"
-                            + " (docs/troubleshooting.md#files-were-deleted)",
+                            + " (docs/tasks/troubleshooting.md#files-were-deleted)",
                     describe(List.copyOf(newlyDeleted)));
         }
         if (!newlyRestored.isEmpty()) {

@@ -217,7 +217,7 @@ public final class LmdbEnv implements AutoCloseable {
             return new LogFailedException("cannot " + doing + " " + file + ": " + topmostMissing(Path.of(missing.getFile()))
                     + " was deleted or moved, or its volume is gone. Put it back if you can, stop any job that deletes files there, and "
                     + "start this server again. Without its files, it needs the other servers of its ensemble or a backup "
-                    + "(docs/troubleshooting.md#files-were-deleted)", cause);
+                    + "(docs/tasks/troubleshooting.md#files-were-deleted)", cause);
         }
         if (isSpaceLow(file) || DiskSpace.isExhaustedBy(cause)) {
             return new LogFailedException("cannot " + doing + " " + file + ": " + fullDisk(file), cause);

@@ -238,7 +238,7 @@ public final class OwnFiles {
         if (replacement == null) {
             replacement = "Other data was put in place of this server's while it was running: it has not written "
                     + file + ". It leaves that data unchanged, and does not keep its own. Start it again when the copy"
-                    + " is complete (docs/operations.md#replaced-data)";
+                    + " is complete (docs/reference/disks.md#replaced-data)";
             LOG.error("{}", replacement);
         }
     }

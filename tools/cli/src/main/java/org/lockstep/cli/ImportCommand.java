@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Creates a data directory for a standalone server from the files of ZooKeeper 3.4 to 3.10. ZooKeeper's files are not changed.",
         exitCodeList = {"0:Success.", "2:Invalid arguments.", "17:The data is damaged, in use or cannot be written."},
-        footer = "See docs/migration.md.")
+        footer = "See docs/tasks/migration.md.")
 final class ImportCommand extends Tool {
     @Parameters(index = "0", paramLabel = "ZOOKEEPER_DATADIR", description = "ZooKeeper's dataDir.")
     private Path source;

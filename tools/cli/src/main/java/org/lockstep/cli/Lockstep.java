@@ -15,7 +15,7 @@ import picocli.CommandLine.HelpCommand;
         name = "lockstep",
         header = "Run and manage Lockstep, a drop-in replacement for Apache ZooKeeper.",
         customSynopsis = "lockstep COMMAND [ARGUMENT...]",
-        description = "The zk*.sh scripts run the same commands; see docs/cli.md.",
+        description = "The zk*.sh scripts run the same commands; see docs/reference/cli.md.",
         commandListHeading = "%nCommands:%n",
         exitCodeList = {"0:Success.", "2:Unknown or missing command."},
         footer = "Run 'lockstep COMMAND --help' for a command's options and exit codes.",

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Changes need reconfigEnabled=true on every server, and the super user's password. They prompt for it if none is given.",
         exitCodeList = {"0:Success.", "2:Invalid arguments.", "17:The request failed or was refused."},
-        footer = {"See docs/operations.md.", Tool.TLS_HELP})
+        footer = {"See docs/tasks/change-membership.md.", Tool.TLS_HELP})
 final class MembersCommand extends Tool {
     private static final int RETRY_MILLIS = 1000;
 

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "2:Invalid arguments or configuration.",
             "17:The data is unusable, or cannot be written."
         },
-        footer = "See docs/recovery.md.")
+        footer = "See docs/tasks/recovery.md.")
 final class RecoverCommand extends Tool {
     private static final int REFUSED = 1;
     private static final int INVALID = 2;

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
  * coming here, so that signals reach the right process.
  */
 @NullMarked
-@Command(exitCodeList = {"0:Success.", "other:Failure; see docs/cli.md."})
+@Command(exitCodeList = {"0:Success.", "other:Failure; see docs/reference/cli.md."})
 abstract class ScriptCommand extends Tool {
     final int runScript(String name, List<String> arguments) throws InterruptedException {
         Path script = Path.of(System.getProperty("lockstep.bin", "bin"), name);

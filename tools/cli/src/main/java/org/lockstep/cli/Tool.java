@@ -37,7 +37,7 @@ abstract class Tool implements Callable<Integer> {
     static final long MEGABYTE = 1_000_000;
 
     /** For the help of every command that connects to a server. */
-    static final String TLS_HELP = "For TLS, set ZK_CLIENT_CONFIG=FILE; see docs/cli.md.";
+    static final String TLS_HELP = "For TLS, set ZK_CLIENT_CONFIG=FILE; see docs/reference/cli.md.";
 
     @Spec
     CommandSpec spec;

@@ -90,7 +90,7 @@ class LockstepTest {
 
     @Test
     void theManualListsTheCommands() throws IOException {
-        List<String> page = Files.readAllLines(Path.of(System.getProperty("basedir"), "../../docs/cli.md"));
+        List<String> page = Files.readAllLines(Path.of(System.getProperty("basedir"), "../../docs/reference/cli.md"));
         commands()
                 .forEach(name ->
                         assertTrue(page.stream().anyMatch(line -> line.matches("\\| \\[?`" + name + "`.*")), name));

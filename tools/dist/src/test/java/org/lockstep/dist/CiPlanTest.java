@@ -25,7 +25,7 @@ class CiPlanTest {
         String copySources = Commands.changeDirectory(Build.ROOT) + " && . .ci/common.sh && copy_sources \"$0\"";
         Commands.succeed(List.of("bash", "-c", copySources, copy.toString()));
         run("git init -q && git add --all && " + COMMIT + " release");
-        run("echo \"| $(git rev-parse HEAD) |\" >docs/upgrading.md && " + COMMIT + " table && git tag start");
+        run("echo \"| $(git rev-parse HEAD) |\" >docs/reference/releases.md && " + COMMIT + " table && git tag start");
     }
 
     @BeforeEach
@@ -61,7 +61,7 @@ class CiPlanTest {
 
     @Test
     void everyStageRunsWithoutTheHistory() throws Exception {
-        String plan = run("echo '| 0123456789 |' >docs/upgrading.md && .ci/stage --plan");
+        String plan = run("echo '| 0123456789 |' >docs/reference/releases.md && .ci/stage --plan");
         assertTrue(plan.startsWith("All stages run"), plan);
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/testing.md: installs lockstep-testing, and uses it in src/test/consumer, outside the reactor. */
+/** Follows docs/getting-started/testing.md: installs lockstep-testing, and uses it in src/test/consumer, outside the reactor. */
 @Tag("slow")
 @Tag("root")
 @Tag("release")
@@ -22,7 +22,7 @@ class ConsumerBuildTest {
 
     @Test
     void worksBesideZooKeeperCuratorAndANettyBom(@TempDir Path directory) throws Exception {
-        ManualPage page = ManualPage.read("docs/testing.md");
+        ManualPage page = ManualPage.read("docs/getting-started/testing.md");
         Path project = directory.resolve("consumer");
         Commands.succeed(
                 List.of("cp", "-r", Build.DIST.resolve("src/test/consumer").toString(), project.toString()));

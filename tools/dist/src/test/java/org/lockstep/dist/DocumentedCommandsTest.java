@@ -49,7 +49,7 @@ class DocumentedCommandsTest {
     @Test
     @Tag("root")
     void theInstallPageWorks() throws Exception {
-        String output = run("docs/install.md", CANNOT_RUN.keySet(), Build.ROOT);
+        String output = run("docs/getting-started/install.md", CANNOT_RUN.keySet(), Build.ROOT);
         assertServedZkCli(output);
         assertTrue(output.contains("Lockstep is installed"), output);
     }
@@ -64,7 +64,7 @@ class DocumentedCommandsTest {
     @Test
     void anotherTestCoversEachCommandThatCannotRun() throws Exception {
         for (Map.Entry<String, String> entry : CANNOT_RUN.entrySet()) {
-            assertTrue(commandsOf("docs/install.md").contains(entry.getKey()), "The page lacks " + entry.getKey());
+            assertTrue(commandsOf("docs/getting-started/install.md").contains(entry.getKey()), "The page lacks " + entry.getKey());
             String[] test = entry.getValue().split("#");
             Class<?> type = Class.forName(getClass().getPackageName() + "." + test[0]);
             assertTrue(

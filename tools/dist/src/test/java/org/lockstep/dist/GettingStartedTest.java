@@ -17,7 +17,7 @@ class GettingStartedTest {
 
     @Test
     void theGuidesCommandsPrintWhatItShows() throws Exception {
-        hosts.follow(ThreeHosts.page("getting-started.md"));
+        hosts.follow(ThreeHosts.page("getting-started/three-hosts.md"));
         hosts.run(directory);
     }
 

@@ -50,7 +50,7 @@ class PackagesTest {
     @Tag("slow")
     @Tag("platform")
     void theManualsRecipeReplacesDebiansZooKeeper(@TempDir Path directory) throws Exception {
-        List<String> recipe = ManualPage.read("docs/migration.md").commands().stream()
+        List<String> recipe = ManualPage.read("docs/tasks/migration.md").commands().stream()
                 .filter(line -> line.section().equals("## Replace Debian's package")).map(ManualPage.Line::text).toList();
         List<String> download = Commands.succeed(List.of(Build.DIST.resolve("src/test/scripts/zookeeperd-packages.sh").toString()))
                 .lines().toList();

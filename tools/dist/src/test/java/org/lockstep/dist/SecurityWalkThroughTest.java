@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of security.md's walk-through, while an application writes below {@code /app}. */
+/** Runs the commands of secure-an-ensemble.md, while an application writes below {@code /app}. */
 @Tag("slow")
 @Tag("root")
 @Tag("install")
@@ -23,8 +23,8 @@ class SecurityWalkThroughTest {
 
     @Test
     void theEnsembleIsSecuredAndNoClientLosesASessionOrAWrite(@TempDir Path directory) throws Exception {
-        String page = ThreeHosts.page("security.md");
-        hosts.follow(between(ThreeHosts.page("getting-started.md"), "Install and configure", "Write a znode"));
+        String page = ThreeHosts.page("tasks/secure-an-ensemble.md");
+        hosts.follow(between(ThreeHosts.page("getting-started/three-hosts.md"), "Install and configure", "Write a znode"));
         hosts.step("printf 'create /app\\ncreate /app/config secret\\n' | bin/lockstep cli", ".*Created /app/config.*");
 
         hosts.call("export", "CLIENT_FLAGS=" + BELOW_APP);

@@ -123,7 +123,7 @@ public final class Histories {
             context.peers.disregard(peer);
             context.out.warn("ignores server " + peer.serverId + ", whose data is from another history (its view is "
                     + claim.viewId + ", and this server's is " + ownId + "). Some disks were restored from older"
-                    + " copies (docs/backup.md)");
+                    + " copies (docs/tasks/restore-disks.md)");
         }
         claim.conflicts = conflicts;
     }

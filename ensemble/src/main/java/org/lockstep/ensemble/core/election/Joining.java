@@ -107,10 +107,10 @@ public final class Joining {
             context.out.warn(hasPassed
                     ? "does not restart the ensemble: this server has applied writes of view " + followed.get().viewId()
                             + ", but the members' logs end in view " + (value.viewId() - 1) + ", so a disk is outdated. Start the remaining"
-                            + " servers with their data, or else recover from server " + context.self.serverId() + " (docs/recovery.md)"
+                            + " servers with their data, or else recover from server " + context.self.serverId() + " (docs/tasks/recovery.md)"
                     : "does not join view " + value.viewId() + ": this server has applied " + stable + ", and the log of server "
                             + value.source().serverId() + " does not continue that, so a disk is outdated. If the view begins without this"
-                            + " server, its newer writes are lost to the ensemble (docs/backup.md)");
+                            + " server, its newer writes are lost to the ensemble (docs/tasks/restore-disks.md)");
         }
         return true;
     }

@@ -19,7 +19,7 @@ import org.lockstep.ensemble.core.election.RestartReports.Cut;
 @NullMarked
 final class RestartChoice {
     private static final String RECOVER = "stop all servers and run zkServer.sh recover on ";
-    private static final String MANUAL = " (docs/recovery.md)";
+    private static final String MANUAL = " (docs/tasks/recovery.md)";
 
     private final Context context;
     private final ViewRecord previous;

@@ -312,7 +312,7 @@ final class Lifecycle {
         context.histories.viewDecided(stable());
         if (view.isRestore()) {
             context.out.warn("continues from restored disks: view " + view.viewId() + " begins with the data of server "
-                    + view.source().serverId() + ", which is the newest. Any later writes are lost (docs/backup.md)");
+                    + view.source().serverId() + ", which is the newest. Any later writes are lost (docs/tasks/restore-disks.md)");
         }
         if (active != null) {
             if (follows && named) {

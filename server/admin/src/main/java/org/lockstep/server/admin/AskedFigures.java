@@ -51,7 +51,7 @@ final class AskedFigures {
                     leader(status -> status.servingVoters() - 1)),
             gauge("synced_observers", "servers", "Leader only: observers in sync",
                     leader(status -> status.observers().size())),
-            gauge("synced_non_voting_followers", "servers", "Leader only: [guests](operations.md#change-membership)",
+            gauge("synced_non_voting_followers", "servers", "Leader only: [guests](../tasks/change-membership.md)",
                     leader(status -> status.guests().size())),
             gauge("pending_syncs", "servers", "Leader only: servers catching up", leader(EnsembleStatus::learnersNotServing)),
             gauge("observer_master_id", "", "Observer only: id of the server it follows",
@@ -61,7 +61,7 @@ final class AskedFigures {
             gauge("lockstep_view_rank", "", "Rank in the view; -1 outside it", ensemble(EnsembleStatus::rank)),
             gauge("lockstep_suspected_members", "servers", "Suspected members", ensemble(status ->
                     status.suspected().size())),
-            gauge("lockstep_standby_servers", "servers", "Known [standby voters](operations.md#standby-voters)",
+            gauge("lockstep_standby_servers", "servers", "Known [standby voters](failures.md#standby-voters)",
                     ensemble(status -> status.standbys().size())),
             gauge("lockstep_standby", "", "1 while on standby",
                     ensemble(status -> status.standbyReason() == null ? 0 : 1)),
@@ -78,11 +78,11 @@ final class AskedFigures {
                     server -> server.settings().inForce().fsyncPolicy().number()),
             gauge("unsafe_fsync_policy", "", "1 unless the policy is `durable`; alert if unintended",
                     server -> server.settings().inForce().fsyncPolicy().isLazy() ? 1 : 0),
-            gauge("feature_level", "", "The active [feature level](upgrading.md#feature-levels)",
+            gauge("feature_level", "", "The active [feature level](releases.md#feature-levels)",
                     server -> server.settings().inForce().featureLevel()),
-            gauge("settings_differences", "settings", "[Replicated settings](operations.md#replicated-settings)"
+            gauge("settings_differences", "settings", "[Replicated settings](ensemble.md#replicated-settings)"
                     + " that a reachable server configures differently", server -> server.settings().differences().size()),
-            gauge("lockstep_server_list_pending", "", "1 while a voter's [server list](operations.md#edit-the-server-lists) is not in force",
+            gauge("lockstep_server_list_pending", "", "1 while a voter's [server list](../tasks/change-membership.md#edit-the-server-lists) is not in force",
                     server -> server.pendingList().isEmpty() ? 0 : 1),
             gauge("lockstep_unsynced_writes", "writes",
                     "Upper bound on the acknowledged writes that a total power loss would lose",

@@ -14,7 +14,7 @@ import org.lockstep.server.admin.Figure.Kind;
 
 /**
  * The catalogue of everything that a server tells of itself in numbers, and how the numbers are read: some are the main event
- * loop's and are copied there, which takes microseconds; the meters may be read by any thread. docs/metrics.md lists the same.
+ * loop's and are copied there, which takes microseconds; the meters may be read by any thread. docs/reference/metrics.md lists the same.
  */
 public final class Figures {
     /** ZooKeeper's summaries of what is timed here under another name: for one request it is the same, whatever it is called. */
@@ -78,7 +78,7 @@ public final class Figures {
             Figure.metric(MissingFiles.GAUGE, Kind.GAUGE, "files", "Deleted files that this server has not restored yet"),
             Figure.metric("disk.free.bytes", Kind.GAUGE, "bytes", "Free space in `dataDir` or `dataLogDir`, whichever has less"),
             Figure.metric("disk.budget.used.percent", Kind.GAUGE, "",
-                    "How full the fuller volume is, counting the [reserve and claims](operations.md#low-disk-space); 100 when it is low"),
+                    "How full the fuller volume is, counting the [reserve and claims](disks.md#low-disk-space); 100 when it is low"),
             Figure.metric("disk.low", Kind.GAUGE, "", "1 while this server's disk is low, so that it steps out or writes that add data are rejected"),
             Figure.metric("memory.input.bytes", Kind.GAUGE, "bytes", "Memory for requests being received, and large unanswered ones"),
             Figure.metric("memory.input.limit.bytes", Kind.GAUGE, "bytes", "[Budget](settings.md#memory-budget) for input"),

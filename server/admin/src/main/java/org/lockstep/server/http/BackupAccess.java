@@ -51,7 +51,7 @@ record BackupAccess(
                 403,
                 "Not allowed: " + reason + ". Authenticate as the super user (for zkBackup.sh, set"
                         + " ZK_AUTH=super:PASSWORD), or set admin.snapshot.ignoreAcls=true on the servers; see"
-                        + " docs/security.md");
+                        + " docs/reference/security.md");
     }
 
     /**

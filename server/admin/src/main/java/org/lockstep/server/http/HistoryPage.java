@@ -41,7 +41,7 @@ final class HistoryPage {
         int level = server.settings().inForce().featureLevel();
         return level < SharedSettings.LEVEL_TABLES
                 ? "the history needs feature level " + SharedSettings.LEVEL_TABLES + ", but level " + level
-                        + " is in force; see docs/upgrading.md"
+                        + " is in force; see docs/reference/releases.md"
                 : "the event journal is off; set eventJournalBytes above 0 on every voter and reload";
     }
 }

@@ -236,7 +236,7 @@ final class EnsembleReader {
         if (source.file().stringPropertyNames().stream().anyMatch(EnsembleReader::isQuorumShape)) {
             warnings.add("group.N and weight.N are ignored: a view needs a majority of all voters, and every voter has the same weight"
                 + (voters == 1 ? "" : ". No server becomes ready alone, so in Kubernetes the StatefulSet needs podManagementPolicy:"
-                    + " Parallel, and its headless Service publishNotReadyAddresses: true; see docs/clickhouse.md"));
+                    + " Parallel, and its headless Service publishNotReadyAddresses: true; see docs/tasks/clickhouse.md"));
         }
     }
 

@@ -23,7 +23,7 @@ import org.lockstep.state.requests.RemovalBudget;
 
 /**
  * What an operator has decided, checked and complete: no accessor returns a value that a server could not run with. Immutable.
- * Keys, defaults and meanings are ZooKeeper's where ZooKeeper has them; docs/settings.md lists them all.
+ * Keys, defaults and meanings are ZooKeeper's where ZooKeeper has them; docs/reference/settings.md lists them all.
  */
 public final class ServerConfig {
     /** Stands for a port that is not opened. */

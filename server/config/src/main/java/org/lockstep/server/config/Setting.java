@@ -31,7 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Every key that this server acts on. What reads zoo.cfg, what answers {@code conf}, docs/settings.md and conf/zoo_sample.cfg
+ * Every key that this server acts on. What reads zoo.cfg, what answers {@code conf}, docs/reference/settings.md and conf/zoo_sample.cfg
  * follow from this table. Keys of ZooKeeper's that have no effect, or are not built, are in {@link KeyCatalogue}.
  */
 public enum Setting {
@@ -43,10 +43,10 @@ public enum Setting {
             + " server and move `log.mdb` and `tail.*`"),
     DATA_DIR_AUTOCREATE(DATA, "datadir.autocreate", isTrue(), "true", RESTART, "Create missing data directories"),
     TRUST_EMPTY_SNAPSHOT(DATA, "snapshot.trust.empty", isTrue(), "false", RESTART,
-        "Let a [takeover](migration.md) use ZooKeeper's logs without a snapshot, even if they begin in a later epoch"),
+        "Let a [takeover](../tasks/migration.md) use ZooKeeper's logs without a snapshot, even if they begin in a later epoch"),
 
     DISK_RESERVE_BYTES(DATA, "diskReserveBytes", bytes(0, BYTES_MAX), "64m", AT_ONCE,
-        "With [less free space](operations.md#low-disk-space), a server steps out, or requests that add data are rejected. Unless this is set,"
+        "With [less free space](disks.md#low-disk-space), a server steps out, or requests that add data are rejected. Unless this is set,"
             + " a volume under 1 GiB reserves a sixteenth of its size, at least 4 MiB. 0: stop when the disk is full"),
 
     CLIENT_PORT(CLIENTS, "clientPort", number(0, 65_535).in(FILE), "required", RESTART,
@@ -54,13 +54,13 @@ public enum Setting {
     CLIENT_PORT_ADDRESS(CLIENTS, "clientPortAddress", text("a local address").in(FILE), "all addresses", RESTART,
         "Listen address of `clientPort`"),
     CLIENT_PORT_UNTIL_TAKEOVER(CLIENTS, "clientPortUntilTakeover", number(0, 65_535).in(FILE), "0", RESTART,
-        "Client port during a [live migration](migration.md#live-migration), while ZooKeeper holds `clientPort`. 0: none"),
+        "Client port during a [live migration](../tasks/migration.md#live-migration), while ZooKeeper holds `clientPort`. 0: none"),
     LISTEN_BACKLOG(CLIENTS, "clientPortListenBacklog", number(-1, Integer.MAX_VALUE), "-1", RESTART,
         "Accept backlog; -1 uses the system default"),
     MAX_CLIENT_CNXNS(CLIENTS, "maxClientCnxns", limit(), "60", AT_ONCE,
         "Maximum connections per address"),
     MAX_CNXNS(CLIENTS, "maxCnxns", limit(), "0", AT_ONCE,
-        "Maximum connections, plus 10% for [reconnecting sessions](operations.md#reconnecting-sessions)"),
+        "Maximum connections, plus 10% for [reconnecting sessions](client-limits.md#reconnecting-sessions)"),
     CLIENT_TCP_KEEP_ALIVE(CLIENTS, "clientTcpKeepAlive", isTrue(), "false", RESTART, "Set SO_KEEPALIVE on client sockets"),
     HANDSHAKE_TIMEOUT(CLIENTS, "nio.sessionlessCnxnTimeout", number(1, Integer.MAX_VALUE), "10000", RESTART,
         "Time (ms) allowed for the session handshake"),
@@ -74,12 +74,12 @@ public enum Setting {
         "Maximum entries per ACL, after expanding `auth` entries. An expansion also fails if it exceeds 16 KiB plus four"
             + " times the request size"),
     LEAVE_OUT_REQUESTS(CLIENTS, "leaveOutRequests", text("comma-separated"), "–", RESTART,
-        "[Poison requests](operations.md#poison-requests) to skip, as named in the log. Must match on all servers"),
+        "[Poison requests](failures.md#poison-requests) to skip, as named in the log. Must match on all servers"),
     LONE_CLIENT_SPIN(CLIENTS, "loneClientSpinMicros", number(0, 10_000), "100", RESTART,
         "How long (µs) servers busy-wait for a single synchronous client's next request, to cut its latency. It uses"
             + " about one idle core meanwhile. 0: off"),
     THROTTLE_TOKENS(CLIENTS, "connection_throttle_tokens", limit(), "0", RESTART,
-        "Burst size of the connection [rate limiter](operations.md#throttles)"),
+        "Burst size of the connection [rate limiter](client-limits.md#throttles)"),
     THROTTLE_FILL_TIME(CLIENTS, "connection_throttle_fill_time", number(1, Integer.MAX_VALUE), "1", RESTART,
         "Interval (ms) between token refills"),
     THROTTLE_FILL_COUNT(CLIENTS, "connection_throttle_fill_count", number(0, Integer.MAX_VALUE), "1", RESTART,
@@ -186,13 +186,13 @@ public enum Setting {
         "Longest session timeout granted (ms)"),
 
     FSYNC_POLICY(SAFETY, "fsyncPolicy", text("durable, no-sync, write-barrier"), "durable", AT_ONCE,
-        "Which failures an acknowledged write [survives](fsync-policy.md). [Replicated](operations.md#replicated-settings)"),
+        "Which failures an acknowledged write [survives](fsync-policy.md). [Replicated](ensemble.md#replicated-settings)"),
     FORCE_SYNC(SAFETY, "forceSync", isNotNo(), "yes", AT_ONCE,
         "`no` means `fsyncPolicy=no-sync`; any other value means yes. Contradicting `fsyncPolicy` is an error"),
     BARRIER_PATHS(SAFETY, "barrierPaths", text("comma-separated paths"), "–", AT_ONCE,
-        "Subtrees whose writes are durable under every policy. [Replicated](operations.md#replicated-settings)"),
+        "Subtrees whose writes are durable under every policy. [Replicated](ensemble.md#replicated-settings)"),
     FEATURE_LEVEL(SAFETY, "featureLevel", text("auto, 1, 2, 3, 4, 5, 6, 7, 8"), "auto", AT_ONCE,
-        "[Feature level](upgrading.md#feature-levels) to activate at once, and not to exceed. `auto` activates the highest after `featureLevelDelay`"),
+        "[Feature level](releases.md#feature-levels) to activate at once, and not to exceed. `auto` activates the highest after `featureLevelDelay`"),
     FEATURE_LEVEL_DELAY(SAFETY, "featureLevelDelay", number(0, Integer.MAX_VALUE), "3600000", AT_ONCE,
         "How long (ms) every voter must have run before `auto` activates a level"),
     MAX_UNSYNCED_MILLIS(SAFETY, "maxUnsyncedMillis", number(1, 60_000), "100", RESTART,
@@ -219,7 +219,7 @@ public enum Setting {
             + " connections with few watches"),
     EVENT_JOURNAL_BYTES(MEMORY, "eventJournalBytes", bytes(0, 1L << 30), "8m", AT_ONCE,
         "Size of the journal for event replay, `restart --keep-clients` and `lockstep history`, at most 20% of the heap. 0 turns it off."
-            + " [Replicated](operations.md#replicated-settings)"),
+            + " [Replicated](ensemble.md#replicated-settings)"),
     EVENT_REPLAY(MEMORY, "eventReplay", either("true", "false"), "true", AT_ONCE,
         "Send a reconnecting client the [events that it missed](compatibility.md#persistent-watches-after-a-reconnect)."
             + " Give all servers the same value"),
@@ -231,18 +231,18 @@ public enum Setting {
             + " otherwise it works like `watchBytes`"),
 
     SKIP_ACL(RIGHTS, "skipACL", isYes(), "no", RESTART, "`yes` disables all ACL checks. Any other value, even `true`, means no"
-        + ". [Replicated](operations.md#replicated-settings)"),
+        + ". [Replicated](ensemble.md#replicated-settings)"),
     ENFORCE_QUOTA(RIGHTS, "enforceQuota", isTrue(), "false", RESTART,
-        "Reject requests that exceed a hard quota. [Replicated](operations.md#replicated-settings)"),
-    EXTENDED_TYPES(RIGHTS, "extendedTypesEnabled", isTrue(), "false", RESTART, "Enable TTL nodes. [Replicated](operations.md#replicated-settings)"),
+        "Reject requests that exceed a hard quota. [Replicated](ensemble.md#replicated-settings)"),
+    EXTENDED_TYPES(RIGHTS, "extendedTypesEnabled", isTrue(), "false", RESTART, "Enable TTL nodes. [Replicated](ensemble.md#replicated-settings)"),
     KEEPER_EXTENSIONS(RIGHTS, "keeperExtensions", isTrue(), "false", AT_ONCE,
-        "Serve ClickHouse Keeper's protocol extensions. Needs a heap of 256 MB. [Replicated](operations.md#replicated-settings)"),
+        "Serve ClickHouse Keeper's protocol extensions. Needs a heap of 256 MB. [Replicated](ensemble.md#replicated-settings)"),
     SUPER_DIGEST(RIGHTS, "DigestAuthenticationProvider.superDigest", text("super:base64"), "–", AT_ONCE,
         "The super user: `super:` followed by base64(SHA1(\"super:password\")). Open connections keep their rights after a"
             + " change"),
     DIGEST_ENABLED(RIGHTS, "DigestAuthenticationProvider.enabled", isTrue(), "true", RESTART,
         "Enable the `digest` scheme. If disabled, new ACLs cannot use it and existing entries match nobody."
-            + " [Replicated](operations.md#replicated-settings)"),
+            + " [Replicated](ensemble.md#replicated-settings)"),
     DIGEST_ALGORITHM(RIGHTS, "DigestAuthenticationProvider.digestAlg", text("a MessageDigest algorithm"), "SHA1", RESTART,
         "Hash of the `digest` scheme"),
     AUTH_PROVIDERS(RIGHTS, "authProvider.N", text("a class"), "–", RESTART,
@@ -258,7 +258,7 @@ public enum Setting {
     SESSION_SECRET_USE(RIGHTS, "sessionSecretUse", text("accepted, given, required"), "accepted", RESTART,
         "Rollout stage of the session secret. Only `required` protects sessions"),
     SESSION_SECRET_ACCEPTED_FILE(RIGHTS, "sessionSecretAcceptedFile", text("a file"), "–", RESTART,
-        "File with a second secret, whose passwords are accepted while you [change the secret](security.md#change-the-session-secret)"),
+        "File with a second secret, whose passwords are accepted while you [change the secret](../tasks/secure-an-ensemble.md#change-the-session-secret)"),
     SASL_SECTION(RIGHTS, "sasl.serverconfig", text("a name"), "Server", RESTART,
         "JAAS section that enables [SASL for clients](security.md#sasl-for-clients)"),
     SASL_REQUIRED(RIGHTS, "sessionRequireClientSASLAuth", isTrue(), "false", AT_ONCE,
@@ -292,22 +292,22 @@ public enum Setting {
         "Four-letter words to answer besides `srvr` and `admn`, without a password"),
     AUDIT_ENABLED(OPERATORS, "audit.enable", isTrue(), "false", RESTART, "Write the [audit log](security.md#audit-log)"),
     TOP_SAMPLES(OPERATORS, "topSamplesPerSecond", number(0, 1_000_000), "1000", AT_ONCE,
-        "Approximate sampling rate for the [busiest clients and paths](monitoring.md#busiest-clients-and-paths). 0: off"),
+        "Approximate sampling rate for the [busiest clients and paths](admin-interfaces.md#busiest-clients-and-paths). 0: off"),
     SLOW_REQUEST(OPERATORS, "slowRequestMillis", number(0, Integer.MAX_VALUE), "1000", AT_ONCE,
-        "Log [slower requests](monitoring.md#slow-requests). 0: off"),
+        "Log [slower requests](admin-interfaces.md#slow-requests). 0: off"),
     ADMIN_ENABLED(OPERATORS, "admin.enableServer", isTrue(), "true", RESTART,
-        "Run the [admin server](monitoring.md#admin-server). Reading needs no password"),
+        "Run the [admin server](admin-interfaces.md#admin-server). Reading needs no password"),
     ADMIN_PORT(OPERATORS, "admin.serverPort", number(0, 65_535), "8080", RESTART,
         "Admin server port; 0 picks a free one. If it is taken, the server warns and runs without it"),
     ADMIN_ADDRESS(OPERATORS, "admin.serverAddress", text("a local address"), "0.0.0.0", RESTART,
         "Listen address of the admin server"),
     ADMIN_COMMAND_URL(OPERATORS, "admin.commandURL", text("a path"), "/commands", RESTART, "URL path of the admin commands"),
     ADMIN_SNAPSHOT_ENABLED(OPERATORS, "admin.snapshot.enabled", isTrue(), "true", RESTART,
-        "Allow [backups](backup.md#take-a-backup) through the `snapshot` command"),
+        "Allow [backups](../tasks/back-up.md#take-a-backup) through the `snapshot` command"),
     ADMIN_SNAPSHOT_IGNORE_ACLS(OPERATORS, "admin.snapshot.ignoreAcls", isTrue(), "false", AT_ONCE,
         "Let anyone with ADMIN on `/` [back up](security.md#backups) znodes that they may not read"),
     ADMIN_RESTORE_ENABLED(OPERATORS, "admin.restore.enabled", isTrue(), "true", RESTART,
-        "Let the super user [restore over HTTP](backup.md#restore-over-http)"),
+        "Let the super user [restore over HTTP](backups.md#restore-over-http)"),
     ADMIN_IDLE_TIMEOUT(OPERATORS, "admin.idleTimeout", number(1, Integer.MAX_VALUE), "30000", RESTART,
         "Idle timeout (ms) of admin connections"),
     ADMIN_PORT_UNIFICATION(OPERATORS, "admin.portUnification", isTrue(), "false", RESTART,
@@ -353,12 +353,12 @@ public enum Setting {
             + " `clientPortAddress`"),
     DYNAMIC_CONFIG_FILE(ENSEMBLE, "dynamicConfigFile", text("a file").in(FILE), "–", RESTART,
         "Separate file for the `server.N` lines. Its suffix is the version in `/zookeeper/config`. With `reconfigEnabled`,"
-            + " the server [writes a new one](operations.md#the-dynamic-configuration-file) for each membership and updates"
+            + " the server [writes a new one](ensemble.md#the-dynamic-configuration-file) for each membership and updates"
             + " `zoo.cfg`"),
     STANDALONE_ENABLED(ENSEMBLE, "standaloneEnabled", either("true", "false"), "true", RESTART,
         "`false` runs a single server as an ensemble of one (`Mode: leader`)"),
     RECONFIG_ENABLED(ENSEMBLE, "reconfigEnabled", either("true", "false"), "false", RESTART,
-        "Allow the reconfig operation. [Replicated](operations.md#replicated-settings)"),
+        "Allow the reconfig operation. [Replicated](ensemble.md#replicated-settings)"),
     LISTEN_ON_ALL_IPS(ENSEMBLE, "quorumListenOnAllIPs", either("true", "false"), "false", RESTART,
         "Listen for other servers on all addresses, not only the one in `server.N`"),
     PEER_PORT_ATTEMPTS(ENSEMBLE, "electionPortBindRetry", number(0, Integer.MAX_VALUE), "3", RESTART,
@@ -373,7 +373,7 @@ public enum Setting {
         "A server without progress for this long (ms) is removed from the view. Must be at least 8 times `heartbeatMillis`,"
             + " or elections would interrupt each other. An idle server can be removed after three quarters of that time"),
     LAG_TIMEOUT(ENSEMBLE, "lagTimeout", text("auto, off, or 50 to `failureTimeout`"), "auto", RESTART,
-        "A member that delays commits this long (ms) becomes [standby](operations.md#standby-voters). `auto` is four times"
+        "A member that delays commits this long (ms) becomes [standby](failures.md#standby-voters). `auto` is four times"
             + " the others' usual delay, at least 25, and longer if disks are slow or all servers pause. `off` also lengthens the read lease"),
     STANDBY(ENSEMBLE, "standby", either("true", "false"), "false", RESTART,
         "Keep this voter out of the view unless the view needs it"),
@@ -383,20 +383,20 @@ public enum Setting {
         "A server whose log, or whose fsync for a `write-barrier` `sync`, delays the others this long (ms) is removed from"
             + " the view. On slow disks it grows to four usual fsyncs"),
     MIN_VIEW(ENSEMBLE, "minView", text("1 to the number of voters"), "a majority", RESTART,
-        "[Smallest view](operations.md#minview) allowed"),
+        "[Smallest view](ensemble.md#minview) allowed"),
     BOOTSTRAP_EXPECT(ENSEMBLE, "bootstrap.expect", text("a majority up to all voters"), "all voters", RESTART,
         "Empty voters needed to form the first view. A server that ran standalone without data needs only a majority, once"
             + " `bootstrap.wait` has passed"),
     BOOTSTRAP_WAIT(ENSEMBLE, "bootstrap.wait", number(0, 3_600_000), "2000", RESTART,
-        "How long (ms) an [empty server](operations.md#empty-servers) waits for an existing ensemble to connect. 0: off"),
+        "How long (ms) an [empty server](disks.md#empty-servers) waits for an existing ensemble to connect. 0: off"),
     RESTART_GRACE(ENSEMBLE, "restartGrace", number(0, 3_600_000), "10000", RESTART,
         "How long (ms) to wait for servers with newer data after a full-cluster restart"),
     READ_ONLY_MODE(ENSEMBLE, "readonlymode.enabled", isTrue().in(UNPREFIXED), "false", RESTART,
         "Let an isolated server serve clients that accept read-only mode"),
     TRANSPORT(ENSEMBLE, "transport", text("tcp, rdma, auto"), "tcp", RESTART,
-        "Transport between servers. `auto` uses [RDMA](rdma.md) where both ends have it"),
+        "Transport between servers. `auto` uses [RDMA](../tasks/rdma.md) where both ends have it"),
     RDMA_DEVICE(ENSEMBLE, "rdma.device", text("a name"), "by route", RESTART,
-        "[RDMA device](rdma.md#choice-of-device) to use for all peers"),
+        "[RDMA device](../tasks/rdma.md#choice-of-device) to use for all peers"),
     RDMA_GID_INDEX(ENSEMBLE, "rdma.gidIndex", number(0, 65_535), "by route", RESTART,
         "Use the address in this entry of the GID table. Does not select the RoCE version"),
     RDMA_ADDRESS(ENSEMBLE, "rdma.address", text("an IPv4 address"), "by route", RESTART,
@@ -404,13 +404,13 @@ public enum Setting {
     RDMA_PORT(ENSEMBLE, "rdma.port", number(0, 65_535), "0", RESTART,
         "RDMA port, announced to the other servers; 0 picks a free one"),
     RDMA_POLLING(ENSEMBLE, "rdma.polling", text("busy, adaptive, event"), "adaptive", RESTART,
-        "[How to wait](rdma.md#polling) for RDMA data"),
+        "[How to wait](../tasks/rdma.md#polling) for RDMA data"),
     RDMA_SPIN_MICROS(ENSEMBLE, "rdma.spinMicros", number(0, 1_000_000), "100", RESTART,
         "How long (µs) `adaptive` polls before sleeping"),
     RDMA_RING_BYTES(ENSEMBLE, "rdma.ringBytes", bytes(64 << 10, 1 << 30), "4m", RESTART,
         "Bytes in flight to one server, a power of two"),
     RDMA_TRAFFIC_CLASS(ENSEMBLE, "rdma.trafficClass", number(-1, 255), "-1", RESTART,
-        "[Type of service](rdma.md#set-up) of RDMA packets; -1 uses the system default"),
+        "[Type of service](../tasks/rdma.md#set-up) of RDMA packets; -1 uses the system default"),
 
     QUORUM_TLS(PEER_TLS, "sslQuorum", either("true", "false"), "false", RESTART,
         "Use mutual [TLS between servers](security.md#tls-between-servers)"),

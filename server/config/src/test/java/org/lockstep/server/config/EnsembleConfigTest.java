@@ -282,7 +282,7 @@ class EnsembleConfigTest {
             warning("server.1=a:1:2", "server.2=b:1:2", "server.3=c:1:2|d:3:4"));
         assertEquals("group.N and weight.N are ignored: a view needs a majority of all voters, and every voter has the same weight"
             + ". No server becomes ready alone, so in Kubernetes the StatefulSet needs podManagementPolicy: Parallel, and its"
-            + " headless Service publishNotReadyAddresses: true; see docs/clickhouse.md",
+            + " headless Service publishNotReadyAddresses: true; see docs/tasks/clickhouse.md",
             warning("server.1=a:1:2", "server.2=b:1:2", "server.3=c:1:2", "group.1=1:2:3", "weight.2=5"));
     }
 

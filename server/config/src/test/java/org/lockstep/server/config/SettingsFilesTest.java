@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.fsync.FsyncPolicy;
 
-/** docs/settings.md and conf/zoo_sample.cfg say what the table of settings says. {@code -Dsettings.write=true} writes them. */
+/** docs/reference/settings.md and conf/zoo_sample.cfg say what the table of settings says. {@code -Dsettings.write=true} writes them. */
 class SettingsFilesTest {
     private static final Path TOP = Path.of(System.getProperty("basedir", ".")).toAbsolutePath().getParent().getParent();
     private static final int SAMPLE_COLUMNS = 118;
@@ -40,7 +40,7 @@ class SettingsFilesTest {
 
         - *file* keys work only in the file.
         - *-D* keys also work as `-DKEY=VALUE`.
-        - *live* keys take effect on [reload](operations.md#reload-the-configuration); the others need a restart.
+        - *live* keys take effect on [reload](../tasks/reload-the-configuration.md); the others need a restart.
         - *Replicated* keys have one value for the whole ensemble.
 
         `SettingsFilesTest` generates this page from `Setting.java`.
@@ -59,7 +59,7 @@ class SettingsFilesTest {
         | Queued requests | 4% | Their connections are not read |
         | Writes being replicated | 3% | Writers are not read, and multis and writes of 2 KiB or more wait |
         | Changes not yet checkpointed, and the event journal | 20% | As above. The journal takes at most half; the rest of it is extra |
-        | Indexes of the [stored state](internals/storage.md#the-state) | 4% | Blocks grow, and runs are merged |
+        | Indexes of the [stored state](../internals/storage.md#the-state) | 4% | Blocks grow, and runs are merged |
         | `cacheBytes`, and large child lists | 8% and 4% | Entries are evicted |
         | Watches and ephemerals | 24% | They [borrow](#watches-and-ephemerals) 6% from the cache, and then 10% from the changes |
         | A response that is not streamed | 6%, at most 64 MiB | MARSHALLINGERROR, logged |
@@ -69,7 +69,7 @@ class SettingsFilesTest {
         | Admin responses | 3%, and 6% of direct memory | Long lists are streamed; the longest idle connection is closed |
 
         Two things come on top, so do not plan to fill every share at once. Under a non-durable policy, writes that wait for a slow disk may take an eighth of the heap.
-        [Recursive removals](clickhouse.md#recursive-removals) may take about a third of it until the next checkpoint.
+        [Recursive removals](../tasks/clickhouse.md#recursive-removals) may take about a third of it until the next checkpoint.
 
         Waiting requests are served in order of arrival, and other clients' pings and small requests pass them. Their sessions do not
         expire, but a client may reconnect after waiting for most of its session timeout. While others wait for memory, a client that
@@ -97,13 +97,13 @@ class SettingsFilesTest {
         A server also closes the connections with the most watches if ephemerals
         that other servers have admitted need their memory.
 
-        No client loses its watches to make room for another's, so leaked watches stay until their client disconnects. A [reserve](internals/architecture.md#the-watch-reserve) for clients with few watches keeps locks and latches working meanwhile.
-        The runbook says how to [find the leak](troubleshooting.md#memory-is-running-out).
+        No client loses its watches to make room for another's, so leaked watches stay until their client disconnects. A [reserve](../internals/architecture.md#the-watch-reserve) for clients with few watches keeps locks and latches working meanwhile.
+        The runbook says how to [find the leak](../tasks/troubleshooting.md#memory-is-running-out).
 
         ## Built-in limits
 
         See also those on [replies](compatibility.md#capacity), [replays](compatibility.md#persistent-watches-after-a-reconnect),
-        [open files](monitoring.md#open-files) and [ClickHouse](clickhouse.md#limits).
+        [open files](admin-interfaces.md#open-files) and [ClickHouse](../tasks/clickhouse.md#limits).
 
         | resource | limit | when exceeded |
         |---|---|---|
@@ -156,7 +156,7 @@ class SettingsFilesTest {
                     .append(":\n").append(String.join(",\n", twins)).append(".\n");
             }
         }
-        assertSays(TOP.resolve("docs/settings.md"), text + LIMITS_AND_FORMATS);
+        assertSays(TOP.resolve("docs/reference/settings.md"), text + LIMITS_AND_FORMATS);
     }
 
     private static boolean hasTwinForClients(Setting setting) {
@@ -181,7 +181,7 @@ class SettingsFilesTest {
     @Test
     void sample() throws Exception {
         StringBuilder text = new StringBuilder("""
-            # Sample configuration for a Lockstep server. Copy it to zoo.cfg and edit it; docs/settings.md describes every key.
+            # Sample configuration for a Lockstep server. Copy it to zoo.cfg and edit it; docs/reference/settings.md describes every key.
             # Keys that ZooKeeper also has keep their names, units and defaults, so an existing zoo.cfg works unchanged.
             """);
         for (Setting.Section section : Setting.Section.values()) {

@@ -102,7 +102,7 @@ final class BackupChoice {
             if (files.anyMatch(file -> String.valueOf(file.getFileName()).matches("log\\.[0-9a-f]{1,16}"))) {
                 throw new ZooKeeperDataException(directory
                         + " has ZooKeeper's transaction logs, which a restore does not replay; start the servers on that"
-                        + " data (docs/migration.md#in-place), or give one backup file to do without the logs");
+                        + " data (docs/tasks/migration.md#in-place), or give one backup file to do without the logs");
             }
         }
     }

@@ -39,12 +39,12 @@ final class QuarantineCheck {
             report.warn(
                     SUBJECT,
                     "this server found its data damaged, and quarantined it in " + shown + ". Check the disk, and move"
-                            + " that directory away once all servers serve (docs/troubleshooting.md#data-is-damaged-or-lost)");
+                            + " that directory away once all servers serve (docs/tasks/troubleshooting.md#data-is-damaged-or-lost)");
         } else if (name.startsWith(SetAside.OTHER_HISTORY)) {
             report.warn(
                     SUBJECT,
                     "the other servers started from older disks, so this one quarantined its data in " + shown
-                            + ". It may have writes that the ensemble lacks (docs/backup.md#get-newer-writes-back)");
+                            + ". It may have writes that the ensemble lacks (docs/tasks/restore-disks.md#get-newer-writes-back)");
         }
     }
 }

@@ -77,7 +77,7 @@ final class RoleCheck {
                     process() + " is running, but has not answered on port " + address.getPort() + " within "
                             + TIMEOUT_MILLIS / 1000
                             + " s. Check for a hung disk, a lack of memory or a paused container"
-                            + " (docs/troubleshooting.md#a-server-runs-but-does-not-answer)");
+                            + " (docs/tasks/troubleshooting.md#a-server-runs-but-does-not-answer)");
         } catch (IOException | ConfigException e) {
             report.warn(
                     SUBJECT,

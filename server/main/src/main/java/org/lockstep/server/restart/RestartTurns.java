@@ -140,7 +140,7 @@ public final class RestartTurns {
         int level = replica.state().featureLevel();
         if (level < SharedSettings.LEVEL_TABLES) {
             return RestartAnswer.refused("--when-safe needs feature level 3, and the ensemble is at level " + level
-                    + ". Restart one server at a time without it; see docs/upgrading.md.");
+                    + ". Restart one server at a time without it; see docs/tasks/upgrading.md.");
         }
         if (replica.state().isFollower()) {
             return RestartAnswer.refused(

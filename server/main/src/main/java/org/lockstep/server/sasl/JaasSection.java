@@ -49,7 +49,7 @@ final class JaasSection {
         JaasSection found = find(name);
         if (found == null) {
             throw new ConfigException(why + ", but there is no JAAS file with a section " + name + "; start the server with -D"
-                    + FILE_PROPERTY + "=FILE (see docs/security.md)");
+                    + FILE_PROPERTY + "=FILE (see docs/reference/security.md)");
         }
         return found;
     }

@@ -65,13 +65,13 @@ public final class DataCustody implements AutoCloseable {
         for (int attempts = 1; taken().lacksFiles(); attempts++) {
             if (attempts == 1) {
                 LOG.warn("This server cannot reopen its data until it has restored its deleted files. It retries every"
-                        + " second. Do not stop it (docs/troubleshooting.md#files-were-deleted)");
+                        + " second. Do not stop it (docs/tasks/troubleshooting.md#files-were-deleted)");
             }
             if (!pause(RETRY_MILLIS)) {
                 throw new DataDirectoryException(
                         Kind.UNUSABLE,
                         "this server was stopped before it had restored its deleted files"
-                                + " (docs/troubleshooting.md#files-were-deleted)");
+                                + " (docs/tasks/troubleshooting.md#files-were-deleted)");
             }
             taken().restore();
         }
@@ -93,14 +93,14 @@ public final class DataCustody implements AutoCloseable {
     public void rescueFiles(Throwable failure, Runnable closeFiles) {
         LOG.error(
                 "This server has stopped serving after a failed write ({}), and exits once it has restored its deleted"
-                        + " files. Free up disk space, and do not stop it (docs/troubleshooting.md#files-were-deleted)",
+                        + " files. Free up disk space, and do not stop it (docs/tasks/troubleshooting.md#files-were-deleted)",
                 failure.getMessage());
         FileWatch watch = Objects.requireNonNull(fileWatch);
         watch.releaseReserve();
         while (taken().canBeRestored() && !watch.isSafeToClose()) {
             if (!pause(RETRY_MILLIS)) {
                 LOG.error("This server is stopping before it has restored all its deleted files. It loses those that"
-                        + " do not fit on the disk now (docs/troubleshooting.md#files-were-deleted)");
+                        + " do not fit on the disk now (docs/tasks/troubleshooting.md#files-were-deleted)");
                 return;
             }
         }

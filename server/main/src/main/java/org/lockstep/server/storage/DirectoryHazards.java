@@ -20,7 +20,7 @@ public final class DirectoryHazards {
     private static final Path PURGE_SCRIPT = Path.of("/var/lib/dpkg/info/zookeeper.postrm");
 
     private static final Path ENABLED_SERVICE = Path.of("/etc/rc2.d/S01zookeeper");
-    private static final String RECIPE = " (docs/migration.md, \"Replace Debian's package\")";
+    private static final String RECIPE = " (docs/tasks/migration.md, \"Replace Debian's package\")";
 
     private DirectoryHazards() {}
 

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.serving.TestServer;
 
-/** docs/metrics.md has the catalogue's tables; run with {@code -Dmetrics.doc=write} to have them written. */
+/** docs/reference/metrics.md has the catalogue's tables; run with {@code -Dmetrics.doc=write} to have them written. */
 class MetricsDocTest {
-    private static final Path FILE = Path.of("../..", "docs", "metrics.md");
+    private static final Path FILE = Path.of("../..", "docs", "reference", "metrics.md");
     private static final String BEGIN = "| Name | Type, unit | Description |\n|---|---|---|\n";
 
     @Test

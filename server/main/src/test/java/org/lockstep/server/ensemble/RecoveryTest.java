@@ -118,7 +118,7 @@ class RecoveryTest {
         }
     }
 
-    /** Follows "Renumber servers" in operations.md. */
+    /** Follows docs/tasks/renumber-servers.md. */
     @Test
     void twoHostsSwapTheirIds() throws Exception {
         ensemble = new EmbeddedEnsemble(temp, "no-sync", 3).withoutDemotions(); // server 1 must be in the last view
@@ -134,7 +134,7 @@ class RecoveryTest {
             ensemble.with(id, "server.1", ensemble.address(3)).with(id, "server.3", ensemble.address(1));
         }
         Exception refusal = assertThrows(StartException.class, () -> ensemble.start(1));
-        assertTrue(refusal.getMessage().contains("\"Renumber servers\" in docs/operations.md"), refusal::getMessage);
+        assertTrue(refusal.getMessage().contains("docs/tasks/renumber-servers.md"), refusal::getMessage);
 
         UUID renumbered = recover(1); // this host was stopped last
         assertEquals(Coverage.COMPLETE, findings.coverage());

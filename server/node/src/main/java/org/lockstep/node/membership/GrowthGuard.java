@@ -137,8 +137,8 @@ public final class GrowthGuard {
                 "its data is that of ensemble " + decided.ensembleId() + ", which began with one server, but "
                         + Obstacles.servers(foreignIds) + " answered as another ensemble",
                 "Choose the ensemble whose data you want; the log has each id. Stop the servers of the others, run"
-                        + " zkServer.sh recover --join ID on each, and start them (docs/operations.md). If a server.N"
-                        + " line is wrong, correct it instead.",
+                        + " zkServer.sh recover --join ID on each, and start them (docs/tasks/join-standalone-servers.md)."
+                        + " If a server.N line is wrong, correct it instead.",
                 false);
     }
 

@@ -254,6 +254,6 @@ public final class ToolTls {
 
     static String remedy(String store, String content) {
         return "set " + store + ".location to " + content + ", in the file that " + VARIABLE
-                + " names (see docs/cli.md)";
+                + " names (see docs/reference/cli.md)";
     }
 }

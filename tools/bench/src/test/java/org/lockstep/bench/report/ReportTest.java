@@ -51,7 +51,7 @@ class ReportTest {
     @BeforeEach
     void copyPage() throws IOException {
         docs = Files.createDirectory(directory.resolve("docs"));
-        page = Files.copy(Path.of("../../docs/performance.md"), docs.resolve("performance.md"));
+        page = Files.copy(Path.of("../../docs/reference/performance.md"), docs.resolve("performance.md"));
     }
 
     @Test

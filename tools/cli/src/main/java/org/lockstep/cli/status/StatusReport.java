@@ -162,7 +162,7 @@ public final class StatusReport {
         }
         lines.addAll(missingFiles());
         sessionSecretProblems().forEach(problem -> lines.add(SessionSecretText.warning(problem)));
-        distinct("Feature level").forEach(level -> lines.add("Feature level " + level + ": see docs/upgrading.md."));
+        distinct("Feature level").forEach(level -> lines.add("Feature level " + level + ": see docs/reference/releases.md."));
         distinct("Settings differ").forEach(text -> lines.add("Settings differ: " + text + "."));
         standbys().forEach((id, reason) -> lines.add("Server " + id + " is on standby: " + describe(reason) + "."));
         for (ServerStatus server : servers) {
@@ -200,7 +200,7 @@ public final class StatusReport {
         return List.of(
                 (unlisted.isEmpty() ? "" : "Not in the membership: " + String.join(", ", unlisted) + ". ")
                         + "Check the addresses: these servers form two ensembles, which may be unrelated.",
-                "If they were one ensemble before disks were restored, stop one of the two, because both take writes (docs/backup.md).");
+                "If they were one ensemble before disks were restored, stop one of the two, because both take writes (docs/tasks/restore-disks.md).");
     }
 
     /** Only members of the view are sure to hear from every voter. */
