@@ -5,7 +5,7 @@
 
   <groupId>org.lockstep</groupId>
   <artifactId>lockstep</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
   <name>Lockstep</name>
   <description>A coordination service that existing ZooKeeper clients use unchanged.</description>

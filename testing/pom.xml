@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>org.lockstep</groupId><artifactId>lockstep</artifactId><version>0.8.0</version></parent>
+  <parent><groupId>org.lockstep</groupId><artifactId>lockstep</artifactId><version>0.9.0</version></parent>
   <artifactId>lockstep-testing</artifactId>
   <name>Lockstep for tests</name>
   <description>In-process Lockstep servers for tests: standalone, as an ensemble whose links can be cut, and as Curator's test classes.</description>

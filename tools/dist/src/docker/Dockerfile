@@ -1,5 +1,5 @@
 # After mvn package, from the root of the source tree:
-#   docker build -t lockstep -t lockstep:0.8.0 --build-arg COMMIT=$(.mvn/commit.sh) -f tools/dist/src/docker/Dockerfile tools/dist
+#   docker build -t lockstep -t lockstep:0.9.0 --build-arg COMMIT=$(.mvn/commit.sh) -f tools/dist/src/docker/Dockerfile tools/dist
 FROM eclipse-temurin:25-jre-noble
 
 ENV ZOO_CONF_DIR=/conf ZOO_DATA_DIR=/data ZOO_DATA_LOG_DIR=/datalog ZOO_LOG_DIR=/logs \
@@ -27,7 +27,7 @@ RUN mv /lockstep-* /lockstep \
     && zkServer.sh prepare
 
 ARG COMMIT=unknown
-LABEL org.opencontainers.image.title=Lockstep org.opencontainers.image.version=0.8.0 org.opencontainers.image.revision=$COMMIT
+LABEL org.opencontainers.image.title=Lockstep org.opencontainers.image.version=0.9.0 org.opencontainers.image.revision=$COMMIT
 
 # Probes written for the official image run bin/zkServer.sh.
 WORKDIR /lockstep

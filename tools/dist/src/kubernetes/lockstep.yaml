@@ -90,7 +90,7 @@ spec:
                   matchLabels: {app: lockstep}
       containers:
         - name: lockstep
-          image: lockstep:0.8.0
+          image: lockstep:0.9.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
