@@ -7,6 +7,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
+import org.lockstep.ensemble.core.ViewRecord;
 
 /** Whether the log and the state of a server that starts belong together. */
 public final class LogFit {
@@ -69,7 +70,9 @@ public final class LogFit {
      */
     private static Recovered upToState(MemberLog log, Position applied, Recovered found) {
         long order = Order.of(applied);
-        if (!found.last().reaches(Trim.upTo(order, found.last().ranks()))) {
+        // Senders leave out indexes. Below that level, a state does not record which ones.
+        boolean recordsSlots = ViewRecord.levelOf(found.installed()) >= SharedSettings.LEVEL_APPLIED_SLOTS;
+        if (!recordsSlots && !found.last().reaches(Trim.upTo(order, found.last().ranks()))) {
             return found.withCopiedState(true);
         }
         log.flush(applied.viewId(), order);
