@@ -117,6 +117,11 @@ final class LeakingClient {
         return delete("/item-taken") == ErrorCode.NO_NODE;
     }
 
+    /** Adds an item, and fails to delete it. */
+    boolean enqueueAndFailToDelete() {
+        return enqueue() && call(request(OpCode.DELETE, line.createdPath).writeInt(1)) == ErrorCode.BAD_VERSION;
+    }
+
     /** Creates a znode, fills it and deletes it. */
     boolean useAndDelete() {
         String path = "/job" + jobs++;

@@ -59,6 +59,8 @@ final class UnequalDisks {
         NEEDED_AFTER_A_SESSIONS_END(UnequalDisks::needAfterSessionEnd),
         /** The same after a queue that had piled up, although its consumers tried to delete each item many times. */
         NEEDED_AFTER_A_CONTESTED_QUEUE(UnequalDisks::needAfterContestedQueue),
+        /** The same, but the first delete of each item has failed. */
+        NEEDED_AFTER_FAILED_DELETES(UnequalDisks::needAfterFailedDeletes),
         /** The same after a leak, which fits in its log but not in its state as well. It is restarted. */
         NEEDED_AFTER_A_LEAK(UnequalDisks::needAfterLeak),
         /** The same, but even the state alone fits only with its reserve file. */
@@ -283,6 +285,13 @@ final class UnequalDisks {
     private void needAfterContestedQueue() {
         refuseAfter(() -> {
             write(() -> leak.deleteAgain() && leak.enqueue(), BACKLOG_BYTES);
+            write(leak::dequeue, BACKLOG_BYTES);
+        });
+    }
+
+    private void needAfterFailedDeletes() {
+        refuseAfter(() -> {
+            write(leak::enqueueAndFailToDelete, BACKLOG_BYTES);
             write(leak::dequeue, BACKLOG_BYTES);
         });
     }

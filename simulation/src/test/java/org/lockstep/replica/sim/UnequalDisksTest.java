@@ -81,7 +81,13 @@ class UnequalDisksTest {
                 "no write completes",
                 edit(BASE_SIZE, "free(ephemeralBytes[sessionBucket()]);", "")),
         EACH_CONSUMER_FREES_AN_ITEM(
-                Scenario.NEEDED_AFTER_A_CONTESTED_QUEUE, EXITS, edit(BASE_SIZE, "!isRepeated && ", "")),
+                Scenario.NEEDED_AFTER_A_CONTESTED_QUEUE,
+                EXITS,
+                edit(BASE_SIZE, "Delete earlier = deletes.remove(key);", "Delete earlier = null;")),
+        THE_FIRST_DELETE_SUCCEEDS(
+                Scenario.NEEDED_AFTER_FAILED_DELETES,
+                EXITS,
+                edit(BASE_SIZE, "periodPeakBytes[period] + freedBytes", "0")),
         A_LOW_DISK_IS_NO_LAST_RESORT(
                 Scenario.NEEDED_AFTER_A_QUEUE_THAT_JUST_FITS,
                 "no write completes",

@@ -1,6 +1,8 @@
 package org.lockstep.replica.space;
 
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
@@ -24,7 +26,12 @@ import org.lockstep.wire.WriteOperation;
 @NullMarked
 final class BaseSize {
     private static final int PATHS_MAX = 20_000;
+    private static final int DELETES_MAX = 100_000;
     private static final int BUCKETS = 1 << 12;
+    /** The base is divided into periods that each write this much. */
+    private static final int PERIOD_BYTES = 1 << 20;
+
+    private record Delete(int period, long freedBytes) {}
 
     private final BatchReader batch = new BatchReader();
     private final Command command = new Command();
@@ -37,11 +44,13 @@ final class BaseSize {
     private final long[] unnamedBytes = new long[BUCKETS];
 
     private final long[] unnamedCounts = new long[BUCKETS];
-    /** What each session's ephemerals have added, by a hash of the session. Some may have been deleted since. */
+    /** What each session's ephemerals have added, less what it has deleted, by a hash of the session. */
     private final long[] ephemeralBytes = new long[BUCKETS];
-    /** Hashes of recently deleted paths. Several consumers of a queue try to delete the same item. */
-    private final int[] deletedKeys = new int[BUCKETS];
+    /** The latest deletes, oldest first, by a hash of their path. */
+    private final Map<Integer, Delete> deletes = new LinkedHashMap<>();
 
+    private long[] periodPeakBytes = new long[1];
+    private long writtenBytes;
     private long bytes;
     private long liveBytes;
     private long peakBytes;
@@ -102,9 +111,7 @@ final class BaseSize {
     private void store(boolean hasName) {
         int size = Math.max(0, write.pathLength()) + Math.max(0, write.dataLength());
         int key = hash(write.pathLength());
-        if (deletedKeys[bucket(key)] == key) {
-            deletedKeys[bucket(key)] = 0;
-        }
+        deletes.remove(key);
         if (hasName && (sizes.size() < PATHS_MAX || sizes.containsKey(key))) {
             int earlier = sizes.getOrDefault(key, 0);
             sizes.put(key, Math.max(size, earlier));
@@ -115,23 +122,49 @@ final class BaseSize {
             unnamedCounts[parent]++;
             liveBytes += size;
         }
-        peakBytes = Math.max(peakBytes, liveBytes);
+        writtenBytes += size;
+        if (period() >= periodPeakBytes.length) {
+            periodPeakBytes = Arrays.copyOf(periodPeakBytes, 2 * period());
+        }
+        raisePeak(period(), liveBytes);
     }
 
-    /** A sequential znode that was set later counts both by its name and by its parent. */
+    private int period() {
+        return (int) (writtenBytes / PERIOD_BYTES);
+    }
+
+    private void raisePeak(int period, long toBytes) {
+        periodPeakBytes[period] = Math.max(periodPeakBytes[period], toBytes);
+        peakBytes = Math.max(peakBytes, toBytes);
+    }
+
+    /** Only the last delete of a path counts, because the earlier ones may have failed. */
     private void delete() {
         int key = hash(write.pathLength());
-        boolean isRepeated = deletedKeys[bucket(key)] == key;
-        deletedKeys[bucket(key)] = key;
+        Delete earlier = deletes.remove(key);
+        long freedBytes = earlier == null ? remove(key) : earlier.freedBytes();
+        for (int period = period(); earlier != null && period > earlier.period(); period--) {
+            raisePeak(period, periodPeakBytes[period] + freedBytes);
+        }
+        deletes.put(key, new Delete(period(), freedBytes));
+        if (deletes.size() > DELETES_MAX) {
+            deletes.remove(deletes.keySet().iterator().next());
+        }
+    }
+
+    /** Returns the bytes freed. A sequential znode that was set later counts both by its name and by its parent. */
+    private long remove(int key) {
         Integer size = sizes.remove(key);
         long freedBytes = size == null ? 0 : size;
         int parent = parentBucket();
-        if (!isRepeated && unnamedCounts[parent] > 0) {
+        if (unnamedCounts[parent] > 0) {
             long averageBytes = unnamedBytes[parent] / unnamedCounts[parent]--;
             unnamedBytes[parent] -= averageBytes;
             freedBytes += averageBytes;
         }
         free(freedBytes);
+        ephemeralBytes[sessionBucket()] = Math.max(0, ephemeralBytes[sessionBucket()] - freedBytes);
+        return freedBytes;
     }
 
     private void free(long freedBytes) {
