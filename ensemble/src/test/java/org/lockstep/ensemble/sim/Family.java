@@ -34,7 +34,7 @@ enum Family {
     OLD_OBSERVER(1, seed -> OldObserverTest.run(seed)),
     TWO_LOSSY(1, SecondIllnessTest::losePacketsAtTwo),
     /** In a few seeds, just noticing the illness takes over 1 % of the run. */
-    SICK_SERVER(1, seed -> new SickServerRun(seed, pick(SickServerRun.Illness.values(), seed)).run(2));
+    SICK_SERVER(1, seed -> new SickServerRun(seed, pick(SickServerRun.Illness.values(), seed)).search());
 
     private static final List<Family> BY_WEIGHT = Stream.of(values())
             .flatMap(family -> Collections.nCopies(family.weight, family).stream())

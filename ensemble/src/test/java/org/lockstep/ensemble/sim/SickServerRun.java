@@ -19,6 +19,12 @@ final class SickServerRun {
     private static final long SICK_NANOS = 120 * SECOND;
     private static final long PROMPT_NANOS = 25 * MILLI;
     private static final int VIEW_CHANGES_MAX = 5;
+    /**
+     * A narrow link delays every write a little, and may get a healthy member blamed. Rule H11 then lets the sick
+     * server stay until that member's harm has faded, which takes up to 30 s. Its first stay lasts up to 10 s, until
+     * the lag timeout of a new ensemble has shrunk, and rule P5 prevents a third.
+     */
+    private static final long NARROW_STAYS_NANOS = 40 * SECOND;
 
     enum Illness {
         PACKET_LOSS,
@@ -42,6 +48,9 @@ final class SickServerRun {
     private final Sickness sickness;
     private long answers;
     private long slowAnswers;
+    private boolean excusesStays;
+    private long stayNanos;
+    private long answeredAt;
 
     SickServerRun(long seed, Illness illness) {
         this.seed = seed;
@@ -71,8 +80,15 @@ final class SickServerRun {
         run(1);
     }
 
+    /** With the bounds for any seed. */
+    void search() {
+        excusesStays = illness == Illness.NARROW_LINK;
+        run(2);
+    }
+
     /** @param slowPercent the share of the writes that may be slow */
-    void run(int slowPercent) {
+    private void run(int slowPercent) {
+        answeredAt = simulation.now();
         long views = simulation.checker().views();
         long drops = dropsAtHealthyServers();
         simulation.clients().listen(this::answered);
@@ -81,6 +97,7 @@ final class SickServerRun {
 
         views = simulation.checker().views() - views;
         require(100 * slowAnswers <= slowPercent * answers, slowAnswers + " of " + answers + " writes were slow");
+        require(stayNanos <= NARROW_STAYS_NANOS, "it was a member for " + stayNanos / SECOND + " s");
         require(views <= VIEW_CHANGES_MAX, "there were " + views + " view changes");
         require(dropsAtHealthyServers() == drops, "a healthy server dropped its clients");
         require(!outage.members().contains(sick), "the sick server is still a member");
@@ -129,7 +146,11 @@ final class SickServerRun {
     }
 
     private void answered(int serverId, long latencyNanos) {
-        if (serverId != sick) {
+        long sinceNanos = simulation.now() - answeredAt;
+        answeredAt = simulation.now();
+        if (excusesStays && outage.members().contains(sick)) {
+            stayNanos += sinceNanos;
+        } else if (serverId != sick) {
             answers++;
             slowAnswers += latencyNanos > PROMPT_NANOS ? 1 : 0;
         }
