@@ -41,6 +41,7 @@ final class SharedTroubles {
     /** Runs that each aim at one rule. */
     enum Scenario {
         BLIP_OF_A_MEMBER,
+        /** The blips last 6 s and a retransmission, and begin at all phases of an idle client's pings. */
         BLIP_OF_AN_OBSERVER,
         CRASH_ON_SLOW_DISKS,
         /** The restarted server could join, but that would stop writes for seven fsyncs. */
@@ -49,6 +50,10 @@ final class SharedTroubles {
         /** Clients that never ping move at all phases of an fsync. */
         MOVES_ON_SLOW_DISKS,
         OBSERVER_ON_SLOW_DISKS,
+        /** The view change outlasts a session's timeout, and the dead member confirms none. */
+        CRASH_BESIDE_AN_OBSERVER,
+        /** A member's own slot waits for its disk, which the others must not take for a broken link. */
+        UNSYNCED_WRITES_ON_SLOW_DISKS,
         /** A server wakes from a long pause when all disks are slow, and has to read the others' logs. */
         STANDBY_ON_SLOW_DISKS,
         /** A server is killed while all apply a request that outlasts a client's patience. */
@@ -90,8 +95,10 @@ final class SharedTroubles {
     }
 
     static void run(Scenario scenario, long number) {
-        int observers = scenario == Scenario.BLIP_OF_AN_OBSERVER || scenario == Scenario.OBSERVER_ON_SLOW_DISKS ? 1 : 0;
-        SharedTroubles run = new SharedTroubles(number, 3, observers, FsyncPolicy.DURABLE, null);
+        int observers = scenario.name().contains("OBSERVER") ? 1 : 0;
+        FsyncPolicy policy =
+                scenario == Scenario.UNSYNCED_WRITES_ON_SLOW_DISKS ? FsyncPolicy.WRITE_BARRIER : FsyncPolicy.DURABLE;
+        SharedTroubles run = new SharedTroubles(number, 3, observers, policy, null);
         run.play(() -> run.follow(scenario, run.machines.get((int) (number % 3))));
     }
 
@@ -166,13 +173,15 @@ final class SharedTroubles {
     private void follow(Scenario scenario, Machine victim) {
         switch (scenario) {
             case BLIP_OF_A_MEMBER -> blip(List.of(victim), 6 * SECOND);
-            case BLIP_OF_AN_OBSERVER -> blip(List.of(machines.get(3)), 4 * SECOND);
+            case BLIP_OF_AN_OBSERVER -> blipAtEachPhase(machines.get(3));
             case CRASH_ON_SLOW_DISKS -> slowDisks(5500 * MILLI, () -> crashOnSlowDisks(victim));
             case RETURN_ON_SLOW_DISKS -> returnOnSlowDisks(victim);
             case RECONNECTION_ON_SLOW_DISKS -> slowDisks(5 * SECOND, this::reconnectOnSlowDisks);
             case MOVES_ON_SLOW_DISKS -> moveOnSlowDisks();
             case STANDBY_ON_SLOW_DISKS -> machines.forEach(this::standbyOnSlowDisks);
             case OBSERVER_ON_SLOW_DISKS -> slowDisks(7 * SECOND, () -> pass(TROUBLE_NANOS));
+            case CRASH_BESIDE_AN_OBSERVER -> slowDisks(3 * SECOND, () -> crashBesideObserver(victim));
+            case UNSYNCED_WRITES_ON_SLOW_DISKS -> slowDownRepeatedly();
             case CRASH_DURING_A_LONG_REQUEST -> crashDuringLongRequest(victim);
             case READ_BEHIND_A_LONG_REQUEST -> readBehindLongRequest(victim);
             case UNEVEN_END_OF_A_BLIP -> slowDisks(SECOND, () -> endBlipUnevenly(victim));
@@ -207,9 +216,31 @@ final class SharedTroubles {
 
     private void blips(List<Machine> victims) {
         for (int i = 0; i < 3; i++) {
-            blip(victims, between(1500, 5000));
+            blip(victims, between(1500, 7000));
             pass(between(5000, 8000));
         }
+    }
+
+    private void blipAtEachPhase(Machine victim) {
+        for (int i = 0; i < 12; i++) {
+            blip(List.of(victim), 7 * SECOND);
+            pass(11_500 * MILLI);
+        }
+    }
+
+    private void crashBesideObserver(Machine victim) {
+        pass(between(1000, 10_000));
+        crash(victim);
+        pass(2 * TROUBLE_NANOS);
+    }
+
+    private void slowDownRepeatedly() {
+        long before = machines.get(0).replica().status().decided().viewId();
+        for (int i = 0; i < 8; i++) {
+            slowDisks(between(1000, 3000), () -> pass(8 * SECOND));
+            pass(15 * SECOND);
+        }
+        require(machines.get(0).replica().status().decided().viewId() == before, "the view has changed%n%s", simulation);
     }
 
     private void blip(List<Machine> victims, long nanos) {

@@ -46,6 +46,26 @@ class SharedTroublesTest {
                 Scenario.OBSERVER_ON_SLOW_DISKS,
                 DISCONNECTED,
                 edit("frontend/session/SessionReports", "STUCK_MILLIS = 500", "STUCK_MILLIS = 500_000")),
+        OBSERVER_WAITS_FOR_A_DEAD_MEMBER(
+                Scenario.CRASH_BESIDE_AN_OBSERVER,
+                DISCONNECTED,
+                edit("frontend/session/Renewals", "heardIds.removeAll(unheardIds);", "")),
+        OBSERVER_GIVES_UP_ON_IDLE_CLIENTS(
+                Scenario.BLIP_OF_AN_OBSERVER,
+                DISCONNECTED,
+                edit("frontend/session/ExpiryGuard", "SECONDS.toNanos(3)", "SECONDS.toNanos(6)")),
+        A_SLOW_DISK_COUNTS_AS_A_BROKEN_LINK(
+                Scenario.UNSYNCED_WRITES_ON_SLOW_DISKS,
+                "the view has changed",
+                List.of(PlantedBug.edit("election/NextSlot", " && sender != rank && blames", " && blames"))),
+        HARM_FROM_SLOW_DISKS_OUTLASTS_THEM(
+                Scenario.UNSYNCED_WRITES_ON_SLOW_DISKS,
+                "the view has changed",
+                List.of(PlantedBug.edit("election/NextSlot", "!context.diskPace.isViewChangeCostly()", "true"))),
+        A_REPORT_JUST_MISSES_THE_NEXT_PING(
+                Scenario.BLIP_OF_AN_OBSERVER,
+                DISCONNECTED,
+                edit("frontend/session/Sessions", "PING_JITTER_MILLIS = 250", "PING_JITTER_MILLIS = 0")),
         STANDBY_GIVES_UP_ON_EVERY_FEEDER(
                 Scenario.STANDBY_ON_SLOW_DISKS,
                 "does not catch up",
@@ -69,7 +89,7 @@ class SharedTroublesTest {
         RENEWS_BESIDE_A_SERVER_THAT_WAS_NOT_ASKED(
                 Scenario.MOVE_INTO_A_PARTITION,
                 "trusts a session",
-                edit("frontend/session/EarlyAnswers", "serverIds, unheardIds, own", "serverIds, Set.of(), own")),
+                edit("frontend/session/Renewals", "keepers.unheardIds(), attaches", "Set.of(), attaches")),
         A_RETURNING_SERVER_MISSES_THE_RENEWAL(
                 Scenario.MOVE_BETWEEN_PARTITIONS,
                 "trusts a session",

@@ -97,7 +97,9 @@ final class NextSlot {
         boolean waits = waitedNanos() > 0;
         member.slotWaitNanos = waitedNanos();
         member.lacksSlot = waits && lacksSlot(rank);
-        member.isBlamedBySender = waits && Order.rank(head) != view.me() && blames(Order.rank(head), rank);
+        int sender = Order.rank(head);
+        // A sender that reports itself waits for its disk, and not for a link.
+        member.isBlamedBySender = waits && sender != view.me() && sender != rank && blames(sender, rank);
         member.diskWaitNanos = waits && waitsForDiskOf(rank) ? context.awake.now() - headUnsyncedAt : 0;
     }
 
@@ -115,8 +117,10 @@ final class NextSlot {
      * counts for little, unless the link stays blocked and one of the two has to go.
      */
     private void blame(long waited, long step) {
+        // An append can wait behind an fsync, and the other disks may be no slower than this one.
+        boolean blamesOthers = !context.diskPace.isViewChangeCostly();
         for (int rank = 0; rank < ranks; rank++) {
-            if (lacksSlot(rank)) {
+            if (lacksSlot(rank) && (blamesOthers || rank == view.me())) {
                 boolean isCertain = isCertainlyAtFault(rank, waited);
                 if (isCertain) {
                     meter.noteDelay(view.serverId(rank), waited);

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.config.FrontendOptions;
@@ -150,27 +149,23 @@ final class EarlyAnswers {
         if (asked.isEmpty()) {
             return;
         }
-        Set<Integer> serverIds = new TreeSet<>();
-        view.members().forEach(member -> serverIds.add(member.serverId()));
-        asked.forEach(handshake ->
-                serverIds.add(state.sessionOwner(handshake.sessionId).serverId()));
-        serverIds.remove(options.get().serverId());
-        Set<Integer> unheardIds = new TreeSet<>(serverIds);
-        unheardIds.removeIf(sessions::hears);
-        serverIds.removeAll(unheardIds);
-        if (!view.isMember() && view.members().stream().noneMatch(member -> serverIds.contains(member.serverId()))) {
+        List<Integer> ownerIds = asked.stream()
+                .map(handshake -> state.sessionOwner(handshake.sessionId).serverId())
+                .toList();
+        Renewals renewals = sessions.renewals();
+        Renewals.Keepers keepers = renewals.keepers(view, ownerIds);
+        if (keepers == null) {
             return;
         }
         askedNanos = now;
-        Renewals renewals = sessions.renewals();
         List<Handshake> fresh =
                 asked.stream().filter(handshake -> !handshake.isAnnounced).toList();
         if (!fresh.isEmpty()) {
             fresh.forEach(handshake -> handshake.isAnnounced = true);
-            renewals.announce(serverIds, fresh.stream().map(this::attachOf).toList());
+            renewals.announce(keepers.heardIds(), fresh.stream().map(this::attachOf).toList());
         }
         List<Attach> own = renewals.renew(asked.stream().map(this::attachOf).toList());
-        renewals.ask(view, serverIds, unheardIds, own, (renewed, sinceNanos) -> answer(asked, renewed, sinceNanos));
+        renewals.ask(view, keepers, own, (renewed, sinceNanos) -> answer(asked, renewed, sinceNanos));
     }
 
     private Attach attachOf(Handshake handshake) {

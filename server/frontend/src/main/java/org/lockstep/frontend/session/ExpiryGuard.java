@@ -1,6 +1,7 @@
 package org.lockstep.frontend.session;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -26,13 +27,15 @@ import org.slf4j.LoggerFactory;
  * sessions, because others time them only from a later view on. Those of no length, which come with the heartbeats,
  * usually do, so a real one is requested only if they are too old. Outside the view, a session is confirmed by its
  * handshake and by each report that comes back through the log. Pings and reads are answered for a third of the
- * timeout after that, and then wait for the next confirmation. After two thirds without contact the connection is
- * closed, which leaves the client a third to find another server.
+ * timeout after that, and then wait for the next confirmation. Without contact, the connection is closed while the
+ * client still has time to find another server.
  */
 @NullMarked
 public final class ExpiryGuard implements Stage {
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryGuard.class);
     private static final String REASON = "this server has lost contact with the others, who may expire the session";
+    /** ZooKeeper's clients wait up to a second before they reconnect, and again once they have tried every server. */
+    private static final long MOVE_NANOS = SECONDS.toNanos(3);
 
     private final FreshReads lease;
     private final SessionReports reports;
@@ -138,7 +141,7 @@ public final class ExpiryGuard implements Stage {
             if (connection == null) {
                 continue;
             }
-            long limitNanos = session.thirdOfTimeoutNanos() * (isMember ? 3 : 4) / 2;
+            long limitNanos = isMember ? session.thirdOfTimeoutNanos() * 3 / 2 : latestCloseNanos(session);
             if (isOver || unconfirmedNanos(session) >= limitNanos) {
                 awaitingLease.remove(connection);
                 connection.close(Refusal.NOT_SERVING, REASON);
@@ -161,6 +164,12 @@ public final class ExpiryGuard implements Stage {
         return held > 0;
     }
 
+    /** The longest time from a confirmation after which the client can still move. */
+    private static long latestCloseNanos(LocalSession session) {
+        long thirdNanos = session.thirdOfTimeoutNanos();
+        return 3 * thirdNanos - Math.min(thirdNanos, MOVE_NANOS);
+    }
+
     /** Closes the connections that have been without confirmation for too long. */
     void tick(Collection<LocalSession> sessions, boolean isMember, int minTimeoutMillis) {
         long now = clock.nowMillis();
@@ -178,7 +187,7 @@ public final class ExpiryGuard implements Stage {
             Connection connection = session.connection;
             if (connection != null
                     && waitedMillis > session.timeoutMillis / 3
-                    && unconfirmedNanos(session) >= 2 * session.thirdOfTimeoutNanos()) {
+                    && unconfirmedNanos(session) >= latestCloseNanos(session)) {
                 awaitingLease.remove(connection);
                 connection.close(Refusal.NOT_SERVING, REASON);
             }

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.view.EnsembleView;
@@ -68,20 +70,37 @@ final class Renewals {
         lastRound = clock.exactNanos(); // so that no answer to an earlier process matches
     }
 
+    /** The other servers that could expire a session. Only those that this server hears are asked. */
+    record Keepers(Set<Integer> heardIds, Set<Integer> unheardIds) {}
+
+    /**
+     * The members and these servers, or null if this server is outside the view and hears no member.
+     *
+     * @param ownerIds the servers that had the clients
+     */
+    @Nullable
+    Keepers keepers(EnsembleView view, Collection<Integer> ownerIds) {
+        Set<Integer> heardIds = new TreeSet<>(ownerIds);
+        view.members().forEach(member -> heardIds.add(member.serverId()));
+        heardIds.remove(ownId);
+        Set<Integer> unheardIds = new TreeSet<>(heardIds);
+        unheardIds.removeIf(sessions::hears);
+        heardIds.removeAll(unheardIds);
+        boolean hasMember =
+                view.isMember() || view.members().stream().anyMatch(member -> heardIds.contains(member.serverId()));
+        return hasMember ? new Keepers(heardIds, unheardIds) : null;
+    }
+
     /** The listener is not called unless all answer soon. */
-    void ask(
-            EnsembleView view,
-            Set<Integer> serverIds,
-            Set<Integer> unheardIds,
-            List<Attach> attaches,
-            Listener listener) {
+    void ask(EnsembleView view, Keepers keepers, List<Attach> attaches, Listener listener) {
         long now = clock.exactNanos();
         rounds.values().removeIf(round -> now - round.askedNanos() > PATIENCE_NANOS);
+        Set<Integer> serverIds = keepers.heardIds();
         if (serverIds.isEmpty()) {
             listener.renewed(new HashSet<>(attaches), now);
         } else {
             rounds.put(++lastRound, new Round(now, new HashSet<>(attaches), new TreeSet<>(serverIds), listener));
-            byte[] question = encode(QUESTION, view.viewId(), lastRound, unheardIds, attaches);
+            byte[] question = encode(QUESTION, view.viewId(), lastRound, keepers.unheardIds(), attaches);
             serverIds.forEach(id -> order.sendSessionReport(id, question));
         }
     }

@@ -5,10 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.ObjIntConsumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.frontend.connection.FrontendClock;
@@ -116,13 +113,14 @@ final class SessionReports {
                 .filter(session -> session.connection != null && (session.confirming || session.hadPingedBy(now)))
                 .filter(session -> nowNanos - session.confirmedNanos > session.thirdOfTimeoutNanos() * 3 / 4)
                 .toList();
-        Set<Integer> memberIds =
-                view.members().stream().map(MemberId::serverId).collect(Collectors.toCollection(TreeSet::new));
+        Renewals.Keepers members = renewals.keepers(view, List.of());
+        if (members == null) {
+            return;
+        }
         for (List<LocalSession> part : split(due)) {
             renewals.ask(
                     view,
-                    memberIds,
-                    Set.of(),
+                    members,
                     part.stream().map(SessionReports::attachOf).toList(),
                     (renewed, askedNanos) -> part.stream()
                             .filter(session -> renewed.contains(attachOf(session)))

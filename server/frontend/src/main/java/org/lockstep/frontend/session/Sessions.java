@@ -69,6 +69,8 @@ public final class Sessions implements SessionListener {
     private static final int EXPIRIES_PER_LOOK_MAX = 1_000;
     /** An observer reports so often within the shortest timeout that a client can have. */
     private static final int REPORTS_PER_TIMEOUT = 4;
+    /** A report this soon after a ping is repeated. It would not cover a next ping that comes a little late, during a blip. */
+    private static final int PING_JITTER_MILLIS = 250;
     /** A report is overdue after this fraction of the time between two reports. */
     private static final int OVERDUE_DIVISOR = 4;
     private static final byte[] NOTHING = {};
@@ -724,7 +726,7 @@ public final class Sessions implements SessionListener {
         List<LocalSession> heard = new ArrayList<>();
         for (LocalSession session : guarded.values()) {
             if (!session.timedHere && (session.unreported || presumedAlive.test(session))) {
-                session.unreported = false;
+                session.unreported &= clock.nowMillis() - session.lastHeardMillis < PING_JITTER_MILLIS;
                 heard.add(session);
             }
         }
