@@ -78,8 +78,8 @@ final class CompareCommand implements BenchCommand {
     @Option(
             names = "--report",
             paramLabel = "DIR",
-            description = "Measure the tables of DIR/performance.md, rewrite them, and copy their headline results to"
-                    + " DIR/../README.md. Takes about 3.5 hours.")
+            description = "Measure the tables of performance.md and more-benchmarks.md in DIR/reference, rewrite them,"
+                    + " and copy the headline results to DIR/../README.md. Takes about 3.5 hours.")
     private @Nullable Path report;
 
     @Option(names = "--servers", paramLabel = "N", description = "Servers per side: 1, or 3 to 9 (default: 1).")

@@ -24,7 +24,7 @@ class DocumentedCommandsTest {
     /** Commands that need systemd, a Docker engine or a cluster, each with the test that covers it instead. */
     private static final Map<String, String> CANNOT_RUN = Map.of(
             "systemctl enable --now lockstep", "PackagesTest#theDebianPackageServesAndLeavesNothing",
-            "docker build -t lockstep -t lockstep:0.8.0 --build-arg COMMIT=$(.mvn/commit.sh) -f tools/dist/src/docker/Dockerfile tools/dist",
+            "docker build -t lockstep -t lockstep:0.9.0 --build-arg COMMIT=$(.mvn/commit.sh) -f tools/dist/src/docker/Dockerfile tools/dist",
                     "ImageTest#theImageHonoursTheOfficialOnesVariables",
             "docker run -d -p 2181:2181 lockstep", "ImageTest#theImageHonoursTheOfficialOnesVariables",
             "docker compose -f tools/dist/src/docker/compose.yaml up", "ManifestsTest#composeNamesThreeServers",

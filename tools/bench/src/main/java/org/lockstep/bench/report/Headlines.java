@@ -62,18 +62,17 @@ final class Headlines {
     }
 
     private static final double NOISE = 0.1;
-    private static final String LOCKSTEP_COLUMN = "Lockstep(, writes|: p99)?|`durable`";
+    private static final String LOCKSTEP_COLUMN = "Lockstep(, writes|: p99)?";
     private static final String LIGHT_LOAD = "200 requests a second: p50 of ";
 
     static final List<Source> TYPICAL = List.of(
-            new Source(
-                    "Median write, 1,000 requests a second on cloud volumes",
-                    ColumnTopic.CLOUD_THREE,
-                    "three servers, 1,000 requests a second: p50"),
-            new Source("Median write, 200 requests a second after a start", ColumnTopic.SMALL, LIGHT_LOAD + "writes"),
             new Source("Throughput, 90 % reads", ReportTopic.THREE_SERVERS, "90 % get"),
             new Source("Throughput, creates", ReportTopic.THREE_SERVERS, "create, durable ("),
-            new Source("Reboot of a single server with a million znodes", ColumnTopic.CLOUD, "restart after kill -9"),
+            new Source("Median write, 200 requests a second after a start", ColumnTopic.SMALL, LIGHT_LOAD + "writes"),
+            new Source(
+                    "Median write, 200 requests a second when warm",
+                    ColumnTopic.SMALL,
+                    "warm, " + LIGHT_LOAD + "writes"),
             gap("Write pause, leader killed", ReportTopic.FAULTS, Trial.LEADER_KILL),
             gap("Write pause, follower killed", ReportTopic.FAULTS, Trial.MEMBER_KILL),
             packetLoss("leader"),
@@ -81,17 +80,10 @@ final class Headlines {
 
     /** The worst of these is the last row. */
     static final List<Source> LOSSES = List.of(
-            new Source("Median write, with a quarter core each", ColumnTopic.SMALL_LIMITED, LIGHT_LOAD + "writes"),
-            new Source("Median read, with a quarter core each", ColumnTopic.SMALL_LIMITED, LIGHT_LOAD + "reads"),
             new Source("Idle CPU per server", ColumnTopic.SMALL, SmallInstallation.IDLE + ": CPU"),
             new Source("Start of three servers", ColumnTopic.SMALL, SmallInstallation.START),
-            new Source(
-                    "Median read of a znode that another region keeps changing",
-                    ReportTopic.REGIONS,
-                    "regions-latency: region 3, p50 of reads of a changing znode"),
             gap("Write pause, follower frozen", ReportTopic.FAULTS, Trial.MEMBER_FREEZE),
-            gap("Write pause, follower stopped", ReportTopic.FAULTS, Trial.MEMBER_STOP),
-            gap("Write pause, follower frozen in another region", ReportTopic.REGIONS, Trial.REGIONS_FREEZE));
+            gap("Write pause, follower stopped", ReportTopic.FAULTS, Trial.MEMBER_STOP));
 
     private Headlines() {}
 
@@ -101,7 +93,7 @@ final class Headlines {
      * @param tables the page's sections, by topic
      */
     static String table(Map<String, String> tables) {
-        Table table = new Table(TableStyle.PAGE, "", List.of("ZooKeeper", "Lockstep", ""));
+        Table table = new Table(TableStyle.PAGE, "Three servers", List.of("ZooKeeper", "Lockstep", ""));
         Optional<Headline> worst = find(LOSSES, tables).min(Comparator.comparingDouble(Headline::advantage));
         Stream.concat(find(TYPICAL, tables), worst.stream())
                 .forEach(headline -> table.add(

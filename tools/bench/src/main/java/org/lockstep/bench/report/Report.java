@@ -25,7 +25,7 @@ import org.lockstep.bench.servers.Side;
 import org.lockstep.bench.support.Choice;
 
 /**
- * Measures the topics of the performance page and prints their tables. The page is saved after each topic, and one
+ * Measures the topics of the benchmark pages and prints their tables. A page is saved after each topic, and one
  * that fails does not stop the later ones.
  *
  * @param files null if the tables are only printed
@@ -40,27 +40,34 @@ public record Report(
     /** For {@code --only}: selects no topic, so that the run only copies the headline results. */
     public static final String HEADLINES = "headlines";
 
-    /** The tables of the page. The most important are measured first, in case a run is cut short. */
-    public static final List<String> PUBLISHED = Stream.<Choice>of(
-                    ColumnTopic.CLOUD_LARGE,
+    /** The tables of performance.md, which each release measures in one run. */
+    static final List<String> MAIN = Stream.<Choice>of(
                     ReportTopic.THREE_SERVERS,
-                    ColumnTopic.CLOUD_THREE,
-                    ReportTopic.FAULTS,
-                    ColumnTopic.SMALL,
-                    ColumnTopic.QUIET_DAY,
-                    ColumnTopic.QUIET_DISK,
-                    ColumnTopic.SMALL_LIMITED,
-                    ColumnTopic.CLOUD,
                     ReportTopic.ONE_SERVER,
-                    ReportTopic.REGIONS,
-                    ReportTopic.FSYNC_POLICIES,
-                    ReportTopic.SIZES,
-                    ReportTopic.FAR_STANDBY,
-                    ColumnTopic.FLEETS,
+                    ColumnTopic.SMALL,
+                    ReportTopic.FAULTS,
                     ReportTopic.ILLNESSES,
-                    ReportTopic.INCIDENTS,
-                    ColumnTopic.PODS)
+                    ReportTopic.INCIDENTS)
             .map(Choice::word)
+            .toList();
+
+    /** The tables of both pages. The most important are measured first, in case a run is cut short. */
+    public static final List<String> PUBLISHED = Stream.concat(
+                    MAIN.stream(),
+                    Stream.<Choice>of(
+                                    ColumnTopic.CLOUD_LARGE,
+                                    ColumnTopic.CLOUD_THREE,
+                                    ColumnTopic.QUIET_DAY,
+                                    ColumnTopic.QUIET_DISK,
+                                    ColumnTopic.SMALL_LIMITED,
+                                    ColumnTopic.CLOUD,
+                                    ReportTopic.REGIONS,
+                                    ReportTopic.FSYNC_POLICIES,
+                                    ReportTopic.SIZES,
+                                    ReportTopic.FAR_STANDBY,
+                                    ColumnTopic.FLEETS,
+                                    ColumnTopic.PODS)
+                            .map(Choice::word))
             .toList();
 
     /** The topics whose columns {@code --sides} chooses. They print the same table without {@code --report}. */
@@ -77,10 +84,8 @@ public record Report(
     /** Returns whether every selected topic was measured completely. */
     public boolean run() throws IOException {
         Conditions.warnings(machine).forEach(progress::println);
-        if (files != null && options.only().containsAll(PUBLISHED)) {
-            files.clear(Conditions.describe(options, machine));
-        }
         if (files != null) {
+            files.clear(options.only(), Conditions.describe(options, machine));
             files.writeHeadlines();
         }
         List<String> failed = measure(Stream.concat(PUBLISHED.stream(), ReportTopic.words().stream()));
@@ -129,12 +134,12 @@ public record Report(
                 : measure(ReportTopic.values()[ReportTopic.words().indexOf(name)]);
         String section = result.table() + "\n\n" + (result.isComplete() ? "" : INCOMPLETE + " ") + result.durations();
         String run = Conditions.describe(options, machine);
-        if (files == null || !files.read(ReportFiles.RUN).equals(run)) {
+        if (files == null || !files.runOf(name).equals(run)) {
             section += "\n" + run;
         }
         out.printf("%s%n%n%s%n%n", name, section);
         if (files != null) {
-            files.writePage(Map.of(name, section));
+            files.writeTables(Map.of(name, section));
             files.writeHeadlines();
         }
         return result.isComplete();

@@ -1,9 +1,13 @@
 package org.lockstep.bench.report;
 
+import static java.util.function.Predicate.not;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,71 +15,100 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.bench.support.UsageException;
 
-/** The performance page and the README's table. Only the text between markers is ever replaced. */
+/** The two pages of benchmark results, and the README's table. Only the text between markers is ever replaced. */
 @NullMarked
 public final class ReportFiles {
-    /** The section that names the commit, the machine and the date. */
+    /** The section of each page that names the commit, the machine and the date. */
     static final String RUN = "run";
 
     static final String UNMEASURED = "Not measured.";
 
     private static final String END = "<!-- /zkBench -->";
 
-    private final Path page;
+    private record Page(Path file, List<String> topics) {}
 
-    private ReportFiles(Path page) {
-        this.page = page;
+    private final Path readme;
+    private final List<Page> pages;
+
+    private ReportFiles(Path directory) {
+        readme = directory.resolve("../README.md");
+        List<String> others =
+                Report.PUBLISHED.stream().filter(not(Report.MAIN::contains)).toList();
+        pages = List.of(
+                new Page(directory.resolve("reference/performance.md"), Report.MAIN),
+                new Page(directory.resolve("reference/more-benchmarks.md"), others));
     }
 
-    /** Checks the page now, so that a mistake does not show only after a long run. */
+    /** Checks the pages now, so that a mistake does not show only after a long run. */
     public static ReportFiles open(Path directory) throws UsageException, IOException {
-        Path page = directory.resolve("performance.md");
-        if (!Files.isRegularFile(page) || !Files.isWritable(page)) {
-            throw new UsageException("--report " + directory
-                    + ": contains no writable performance.md. Name the docs directory, or a copy of it.");
-        }
-        String text = Files.readString(page);
-        for (String name :
-                Stream.concat(Stream.of(RUN), Report.PUBLISHED.stream()).toList()) {
-            if (!section(name).matcher(text).find()) {
-                throw new UsageException("--report " + directory + ": performance.md needs the line " + start(name)
-                        + ", followed by " + END);
+        ReportFiles files = new ReportFiles(directory);
+        for (Page page : files.pages) {
+            Path name = directory.relativize(page.file());
+            if (!Files.isRegularFile(page.file()) || !Files.isWritable(page.file())) {
+                throw new UsageException("--report " + directory + ": contains no writable " + name
+                        + ". Name the docs directory, or a copy of it.");
+            }
+            String text = Files.readString(page.file());
+            for (String section :
+                    Stream.concat(Stream.of(RUN), page.topics().stream()).toList()) {
+                if (!section(section).matcher(text).find()) {
+                    throw new UsageException("--report " + directory + ": " + name + " needs the line "
+                            + start(section) + ", followed by " + END);
+                }
             }
         }
-        return new ReportFiles(page);
+        return files;
     }
 
-    /** The text between a section's markers. */
-    String read(String name) throws IOException {
-        Matcher section = section(name).matcher(Files.readString(page));
-        String text = section.find() ? section.group() : "";
-        return text.replace(start(name), "").replace(END, "").strip();
+    /** The text between a topic's markers. Empty if no page has it. */
+    String read(String topic) throws IOException {
+        return readFromPageOf(topic, topic);
     }
 
-    /** Empties all tables for a new run, so that none of an older one stays if it is cut short. */
-    void clear(String run) throws IOException {
-        Map<String, String> sections = new HashMap<>(Map.of(RUN, run));
-        Report.PUBLISHED.forEach(topic -> sections.put(topic, UNMEASURED));
-        writePage(sections);
+    /** The run that the page of this topic names. */
+    String runOf(String topic) throws IOException {
+        return readFromPageOf(topic, RUN);
     }
 
-    /** Rewrites those of these sections that the page has, and leaves the others as they are. */
-    void writePage(Map<String, String> sections) throws IOException {
-        replace(page, sections);
+    private String readFromPageOf(String topic, String name) throws IOException {
+        for (Page page : pages) {
+            Matcher section = section(name).matcher(Files.readString(page.file()));
+            if (page.topics().contains(topic) && section.find()) {
+                return section.group().replace(start(name), "").replace(END, "").strip();
+            }
+        }
+        return "";
     }
 
-    /** Rewrites the table of a README one directory up, if it has one, from the page's tables. */
-    void writeHeadlines() throws IOException {
-        Path readme = page.resolveSibling("../README.md");
-        if (Files.isRegularFile(readme) && Files.readString(readme).contains(start(Report.HEADLINES))) {
-            replace(readme, Map.of(Report.HEADLINES, Headlines.table(tables())));
+    /** Empties each page whose topics a new run covers, so that no older table stays if the run is cut short. */
+    void clear(Collection<String> topics, String run) throws IOException {
+        for (Page page : pages) {
+            if (topics.containsAll(page.topics())) {
+                Map<String, String> sections = new HashMap<>(Map.of(RUN, run));
+                page.topics().forEach(topic -> sections.put(topic, UNMEASURED));
+                replace(page.file(), sections);
+            }
         }
     }
 
-    /** The text of each published topic. */
-    Map<String, String> tables() throws IOException {
+    /** Rewrites those of these tables that a page has, and leaves the others as they are. */
+    void writeTables(Map<String, String> tables) throws IOException {
+        for (Page page : pages) {
+            replace(page.file(), tables);
+        }
+    }
+
+    /** Rewrites the table of a README beside the docs directory, if it has one, from the main page's tables. */
+    void writeHeadlines() throws IOException {
+        if (Files.isRegularFile(readme) && Files.readString(readme).contains(start(Report.HEADLINES))) {
+            replace(readme, Map.of(Report.HEADLINES, Headlines.table(mainTables())));
+        }
+    }
+
+    /** The text of each topic of the main page. */
+    Map<String, String> mainTables() throws IOException {
         Map<String, String> tables = new HashMap<>();
-        for (String topic : Report.PUBLISHED) {
+        for (String topic : Report.MAIN) {
             tables.put(topic, read(topic));
         }
         return tables;

@@ -37,7 +37,7 @@ import org.lockstep.bench.servers.ComparisonOptions;
 import org.lockstep.bench.support.UsageException;
 import org.lockstep.bench.throughput.FsyncPolicies;
 
-/** {@code --report}, on a copy of the real performance page. */
+/** {@code --report}, on a copy of the real pages. */
 class ReportTest {
     private static final Path README = Path.of("../../README.md");
 
@@ -47,33 +47,41 @@ class ReportTest {
     private final ByteArrayOutputStream progress = new ByteArrayOutputStream();
     private Path docs;
     private Path page;
+    private Path secondPage;
 
     @BeforeEach
-    void copyPage() throws IOException {
+    void copyPages() throws IOException {
         docs = Files.createDirectory(directory.resolve("docs"));
-        page = Files.copy(Path.of("../../docs/reference/performance.md"), docs.resolve("performance.md"));
+        Files.createDirectory(docs.resolve("reference"));
+        page = copy("reference/performance.md");
+        secondPage = copy("reference/more-benchmarks.md");
+    }
+
+    private Path copy(String name) throws IOException {
+        return Files.copy(Path.of("../../docs", name), docs.resolve(name));
     }
 
     @Test
     void aRunReplacesOnlyTheResultsOfItsTopics() throws Exception {
         String prose = prose();
         ReportFiles files = ReportFiles.open(docs);
-        files.writePage(Map.of("cloud", "first run", "small", "<0.01 $1"));
+        files.writeTables(Map.of("cloud", "first run", "small", "<0.01 $1"));
         assertTrue(Files.readString(page).contains("<0.01 $1"));
 
-        files.writePage(Map.of("small", "second run", "tls", "a topic that the page lacks"));
-        String text = Files.readString(page);
+        files.writeTables(Map.of("small", "second run", "tls", "a topic that the page lacks"));
+        String text = Files.readString(page) + Files.readString(secondPage);
         assertTrue(text.contains("second run") && text.contains("first run"), text);
         assertFalse(text.contains("$1"), text);
         assertEquals(prose, prose());
     }
 
     @Test
-    void aFullRunLeavesNoTableOfAnEarlierOne() throws Exception {
+    void aRunOfAWholePageLeavesNoEarlierTableThere() throws Exception {
         ReportFiles files = ReportFiles.open(docs);
-        files.writePage(Map.of("cloud", "an earlier table"));
+        files.writeTables(Map.of("small", "an earlier table"));
+        String otherTables = Files.readString(secondPage);
 
-        files.clear("a new run");
+        files.clear(Report.MAIN, "a new run");
 
         List<String> sections = Pattern.compile("(?s)<!-- zkBench \\S+ -->(.*?)<!-- /zkBench -->")
                 .matcher(Files.readString(page))
@@ -82,6 +90,8 @@ class ReportTest {
                 .distinct()
                 .toList();
         assertEquals(List.of("a new run", ReportFiles.UNMEASURED), sections);
+        assertEquals(otherTables, Files.readString(secondPage));
+        assertEquals("a new run", files.runOf("small"));
     }
 
     @Test
@@ -173,7 +183,7 @@ class ReportTest {
 
         String remedy = "Run: bin/zkBench.sh --compare --report docs --only headlines";
         assertEquals(Files.readString(readme), Files.readString(README), remedy);
-        Map<String, String> tables = files.tables();
+        Map<String, String> tables = files.mainTables();
         List<Source> missing = Stream.concat(Headlines.TYPICAL.stream(), Headlines.LOSSES.stream())
                 .filter(source ->
                         !ReportFiles.UNMEASURED.equals(tables.get(source.topic().word())))
