@@ -41,7 +41,7 @@ final class SharedTroubles {
     /** Runs that each aim at one rule. */
     enum Scenario {
         BLIP_OF_A_MEMBER,
-        /** The blips last 6 s and a retransmission, and begin at all phases of an idle client's pings. */
+        /** The blips last 6 s and a retransmission, and meet idle clients at all phases of their pings. */
         BLIP_OF_AN_OBSERVER,
         CRASH_ON_SLOW_DISKS,
         /** The restarted server could join, but that would stop writes for seven fsyncs. */
@@ -179,8 +179,8 @@ final class SharedTroubles {
             case RECONNECTION_ON_SLOW_DISKS -> slowDisks(5 * SECOND, this::reconnectOnSlowDisks);
             case MOVES_ON_SLOW_DISKS -> moveOnSlowDisks();
             case STANDBY_ON_SLOW_DISKS -> machines.forEach(this::standbyOnSlowDisks);
-            case OBSERVER_ON_SLOW_DISKS -> slowDisks(7 * SECOND, () -> pass(TROUBLE_NANOS));
-            case CRASH_BESIDE_AN_OBSERVER -> slowDisks(3 * SECOND, () -> crashBesideObserver(victim));
+            case OBSERVER_ON_SLOW_DISKS -> slowDisks(8500 * MILLI, () -> pass(TROUBLE_NANOS));
+            case CRASH_BESIDE_AN_OBSERVER -> slowDisks(5500 * MILLI, () -> crashBesideObserver(victim));
             case UNSYNCED_WRITES_ON_SLOW_DISKS -> slowDownRepeatedly();
             case CRASH_DURING_A_LONG_REQUEST -> crashDuringLongRequest(victim);
             case READ_BEHIND_A_LONG_REQUEST -> readBehindLongRequest(victim);
@@ -222,23 +222,33 @@ final class SharedTroubles {
     }
 
     private void blipAtEachPhase(Machine victim) {
-        for (int i = 0; i < 12; i++) {
+        for (int i = 0; i < 100; i++) {
+            clients.add(new SteadyClient(simulation, victim.serverId(), Work.IDLE));
+            pass(60 * MILLI);
+        }
+        for (int i = 0; i < 2; i++) {
+            pass(12 * SECOND);
             blip(List.of(victim), 7 * SECOND);
-            pass(11_500 * MILLI);
         }
     }
 
     private void crashBesideObserver(Machine victim) {
         pass(between(1000, 10_000));
+        // A request that waits for a whole session timeout ends with a lost connection.
+        clients.stream()
+                .filter(client -> client.work() != Work.IDLE).forEach(excused::add);
         crash(victim);
         pass(2 * TROUBLE_NANOS);
     }
 
     private void slowDownRepeatedly() {
         long before = machines.get(0).replica().status().decided().viewId();
-        for (int i = 0; i < 8; i++) {
-            slowDisks(between(1000, 3000), () -> pass(8 * SECOND));
-            pass(15 * SECOND);
+        for (int i = 0; i < 4; i++) {
+            slowDisks(between(1000, 3000), () -> {
+                machines.get(0).setFsyncNanos(SECOND);
+                pass(20 * SECOND);
+            });
+            pass(25 * SECOND);
         }
         require(machines.get(0).replica().status().decided().viewId() == before, "the view has changed%n%s", simulation);
     }
