@@ -5,7 +5,7 @@ public enum Refusal {
     CONNECTION_LIMIT("connection_rejected", "connections",
             "Rejected by `maxClientCnxns`, `maxCnxns` or `connection_throttle_tokens`"),
     OPEN_FILES("lockstep_refused_open_files_total", "connections",
-            "Refused: too many [open files](monitoring.md#open-files)"),
+            "Refused: too many [open files](admin-interfaces.md#open-files)"),
     DROPPED("connection_drop_count", "connections", "Closed by the client or the network; not logged"),
     NOT_SERVING("cnxn_closed_without_zk_server_running", "connections",
             "Refused: not serving, or read-only"),

@@ -104,7 +104,7 @@ final class AskedFigures {
     private static List<Figure> withGenerated(Figure... others) {
         List<Figure> all = new ArrayList<>(List.of(others));
         for (StandbyReason reason : StandbyReason.values()) {
-            all.add(gauge("lockstep_standby_" + reason.label(), "", "1 while on standby as `" + reason.label() + "`",
+            all.add(gauge("lockstep_standby_" + reason.label(), "", "1 while on standby for the reason in its name",
                     ensemble(status -> status.standbyReason() == reason ? 1 : 0)));
         }
         for (Refusal kind : Refusal.values()) {

@@ -36,18 +36,18 @@ import java.util.List;
  */
 public enum Setting {
     DATA_DIR(DATA, "dataDir", text("a directory").in(FILE), "required", RESTART,
-        "Holds the state, in `lockstep-3/`. Relative paths start at the installation (`-Dlockstep.home`), otherwise at the"
-            + " working directory"),
+        "Holds the state, in `lockstep-3/`. Under the scripts (`-Dlockstep.home`), relative paths start at the"
+            + " installation"),
     DATA_LOG_DIR(DATA, "dataLogDir", text("a directory").in(FILE), "`dataDir`", RESTART,
-        "Holds the log, in `lockstep-3/`. A separate disk keeps checkpoints from slowing fsyncs. To change it, stop the"
-            + " server and move `log.mdb` and `tail.*`"),
+        "Holds the log, in `lockstep-3/`. A separate disk speeds up fsyncs. To change it, stop the server and move"
+            + " `log.mdb` and `tail.*`"),
     DATA_DIR_AUTOCREATE(DATA, "datadir.autocreate", isTrue(), "true", RESTART, "Create missing data directories"),
     TRUST_EMPTY_SNAPSHOT(DATA, "snapshot.trust.empty", isTrue(), "false", RESTART,
         "Let a [takeover](../tasks/migration.md) use ZooKeeper's logs without a snapshot, even if they begin in a later epoch"),
 
     DISK_RESERVE_BYTES(DATA, "diskReserveBytes", bytes(0, BYTES_MAX), "64m", AT_ONCE,
-        "With [less free space](disks.md#low-disk-space), a server steps out, or requests that add data are rejected. Unless this is set,"
-            + " a volume under 1 GiB reserves a sixteenth of its size, at least 4 MiB. 0: stop when the disk is full"),
+        "Free space below which a disk is [low](disks.md#low-disk-space). Unset, it is a sixteenth of the volume,"
+            + " from 4 to 64 MiB. 0: stop when the disk is full"),
 
     CLIENT_PORT(CLIENTS, "clientPort", number(0, 65_535).in(FILE), "required", RESTART,
         "Client port; 0 picks a free one. The `server.N` line can supply it"),
@@ -67,17 +67,16 @@ public enum Setting {
     GLOBAL_OUTSTANDING_LIMIT(CLIENTS, "globalOutstandingLimit", number(1, Integer.MAX_VALUE), "1000", RESTART,
         "Maximum unanswered requests before the server stops reading sockets"),
     JUTE_MAX_BUFFER(CLIENTS, "jute.maxbuffer", number(1024, 1 << 30).in(UNPREFIXED), "1048575", RESTART,
-        "Maximum request size in bytes; a larger request closes the connection. It does not limit responses"),
+        "Maximum request size in bytes; a larger request closes the connection"),
     MAX_IDENTITIES(CLIENTS, "maxIdentities", number(1, 1000), "64", AT_ONCE,
-        "Maximum identities per connection, including its address. They may total 256 bytes times this number"),
+        "Maximum identities per connection, including its address. Each adds 256 bytes to their allowed total"),
     MAX_ACL_ENTRIES(CLIENTS, "maxAclEntries", number(1, Integer.MAX_VALUE), "100000", RESTART,
-        "Maximum entries per ACL, after expanding `auth` entries. An expansion also fails if it exceeds 16 KiB plus four"
-            + " times the request size"),
+        "Maximum entries per ACL, after expanding `auth` entries"),
     LEAVE_OUT_REQUESTS(CLIENTS, "leaveOutRequests", text("comma-separated"), "–", RESTART,
         "[Poison requests](failures.md#poison-requests) to skip, as named in the log. Must match on all servers"),
     LONE_CLIENT_SPIN(CLIENTS, "loneClientSpinMicros", number(0, 10_000), "100", RESTART,
-        "How long (µs) servers busy-wait for a single synchronous client's next request, to cut its latency. It uses"
-            + " about one idle core meanwhile. 0: off"),
+        "How long (µs) servers busy-wait for a single synchronous client's next request. That cuts latency, and uses"
+            + " about one idle core. 0: off"),
     THROTTLE_TOKENS(CLIENTS, "connection_throttle_tokens", limit(), "0", RESTART,
         "Burst size of the connection [rate limiter](client-limits.md#throttles)"),
     THROTTLE_FILL_TIME(CLIENTS, "connection_throttle_fill_time", number(1, Integer.MAX_VALUE), "1", RESTART,
@@ -113,7 +112,8 @@ public enum Setting {
     MULTI_READ_MAX_OPS(CLIENTS, "multiRead.maxOps", limit(), "0", RESTART,
         "Maximum operations in one [`multiRead`](compatibility.md#large-responses). ZooKeeper's default is 1000"),
     MULTI_READ_MAX_RESPONSE_BYTES(CLIENTS, "multiRead.maxResponseBytes", number(-1, Integer.MAX_VALUE), "67108864", RESTART,
-        "Maximum bytes of data and child names that one `multiRead` returns. 0 or -1: unlimited"),
+        "Maximum bytes of data and child names that one `multiRead` returns. At the default value, up to 16 streamed"
+            + " listings are exempt if the rest is under 16 MiB. 0 or -1: unlimited"),
     READS(CLIENTS, "reads", either("local", "linearizable"), "linearizable", RESTART,
         "[Read consistency](compatibility.md#read-consistency) at this server. `local` reads wait for no write, and may be stale"),
 
@@ -146,8 +146,8 @@ public enum Setting {
     CIPHERS(TLS, "ssl.ciphersuites", text("comma-separated"), "secure defaults", AT_ONCE,
         "Cipher suites, by their JDK names"),
     TLS_PROVIDER(TLS, "ssl.sslProvider", text("OPENSSL, JDK"), "automatic", AT_ONCE,
-        "[TLS implementation](security.md#boringssl-and-the-jdk). `OPENSSL` is the bundled BoringSSL, which uses far less CPU"
-            + " but ignores the JVM's TLS policy"),
+        "[TLS implementation](security.md#boringssl-and-the-jdk). `OPENSSL` uses far less CPU, but ignores the"
+            + " JVM's TLS policy"),
     CRL(TLS, "ssl.crl", isTrue(), "false", AT_ONCE,
         "Check certificates against their revocation lists, and reject them if that is impossible"),
     OCSP(TLS, "ssl.ocsp", isTrue(), "false", AT_ONCE,
@@ -198,25 +198,23 @@ public enum Setting {
     MAX_UNSYNCED_MILLIS(SAFETY, "maxUnsyncedMillis", number(1, 60_000), "100", RESTART,
         "How far (ms) fsyncs may lag behind replies under a non-durable policy"),
     MAX_UNSYNCED_BYTES(SAFETY, "maxUnsyncedBytes", bytes(1 << 12, 1L << 32), "32m", RESTART,
-        "How many bytes fsyncs may lag behind replies. If the disk cannot keep up, writes block at four times this or an"
-            + " eighth of the heap"),
+        "How many bytes fsyncs may lag behind replies. Writes block at four times this, or an eighth of the heap"),
     FSYNC_WARNING(SAFETY, "fsync.warningthresholdms", number(0, Integer.MAX_VALUE).in(UNPREFIXED), "1000", RESTART,
         "Log fsyncs that take longer (ms), even while they are still running"),
 
     CHECKPOINT_MILLIS(MEMORY, "checkpointMillis", number(1, 3_600_000), "1000", RESTART,
-        "Time (ms) before changes are checkpointed. Unless this or `readonlymode.enabled` is set, a lightly loaded server"
-            + " waits for up to a minute"),
+        "Fixed time (ms) before changes are checkpointed. Unset, it is a second under load or with"
+            + " `readonlymode.enabled`, and otherwise up to a minute"),
     CHECKPOINT_BYTES(MEMORY, "checkpointBytes", bytes(1 << 16, BYTES_MAX), "16m", RESTART,
-        "Volume of changes that triggers an earlier checkpoint. Under `durable`, large values count as a sixteenth of their size"),
+        "Volume of changes that triggers an earlier checkpoint. Under `durable`, large values count as a sixteenth"),
     SCRUB_INTERVAL_MILLIS(MEMORY, "scrubIntervalMillis", number(0, Integer.MAX_VALUE), "3600000", RESTART,
         "Time (ms) between checks of the whole stored state. 0: only at startup and on suspicion"),
     LOG_KEPT_BYTES(MEMORY, "logKeptBytes", bytes(1 << 16, BYTES_MAX), "1g", RESTART,
-        "Approximate amount of log kept for absent or slow servers. A server further behind copies the whole state"),
+        "Approximate amount of log kept for absent servers. One further behind copies the whole state"),
     CACHE_BYTES(MEMORY, "cacheBytes", bytes(0, BYTES_MAX), "8% of the heap", RESTART,
         "Heap for caching checkpointed znodes. Another 50% caches very large child lists"),
     WATCH_BYTES(MEMORY, "watchBytes", bytes(1 << 16, BYTES_MAX), "37% of the heap", RESTART,
-        "[Memory for watches](#watches-and-ephemerals). One connection may use half. A small part is reserved for"
-            + " connections with few watches"),
+        "[Memory for watches](#watches-and-ephemerals). One connection may use half"),
     EVENT_JOURNAL_BYTES(MEMORY, "eventJournalBytes", bytes(0, 1L << 30), "8m", AT_ONCE,
         "Size of the journal for event replay, `restart --keep-clients` and `lockstep history`, at most 20% of the heap. 0 turns it off."
             + " [Replicated](ensemble.md#replicated-settings)"),
@@ -224,11 +222,9 @@ public enum Setting {
         "Send a reconnecting client the [events that it missed](compatibility.md#persistent-watches-after-a-reconnect)."
             + " Give all servers the same value"),
     EXPIRE_ON_EVENT_GAP(MEMORY, "expireOnEventGap", isTrue(), "false", AT_ONCE,
-        "Expire a session whose replay cannot send all the events that it may have missed. After a crash, those include the ones of its"
-            + " last session timeout"),
+        "Expire a session whose replay cannot send all the events that it may have missed, repeats included"),
     EPHEMERAL_BYTES(MEMORY, "ephemeralBytes", bytes(1 << 16, BYTES_MAX), "37% of the heap", RESTART,
-        "Memory for the paths of ephemerals, containers, TTL nodes and quotas. One session may use three quarters;"
-            + " otherwise it works like `watchBytes`"),
+        "Memory for the paths of ephemerals, containers, TTL nodes and quotas. One session may use three quarters"),
 
     SKIP_ACL(RIGHTS, "skipACL", isYes(), "no", RESTART, "`yes` disables all ACL checks. Any other value, even `true`, means no"
         + ". [Replicated](ensemble.md#replicated-settings)"),
@@ -258,7 +254,8 @@ public enum Setting {
     SESSION_SECRET_USE(RIGHTS, "sessionSecretUse", text("accepted, given, required"), "accepted", RESTART,
         "Rollout stage of the session secret. Only `required` protects sessions"),
     SESSION_SECRET_ACCEPTED_FILE(RIGHTS, "sessionSecretAcceptedFile", text("a file"), "–", RESTART,
-        "File with a second secret, whose passwords are accepted while you [change the secret](../tasks/secure-an-ensemble.md#change-the-session-secret)"),
+        "File with a second secret, accepted while you"
+            + " [change the secret](../tasks/secure-an-ensemble.md#change-the-session-secret)"),
     SASL_SECTION(RIGHTS, "sasl.serverconfig", text("a name"), "Server", RESTART,
         "JAAS section that enables [SASL for clients](security.md#sasl-for-clients)"),
     SASL_REQUIRED(RIGHTS, "sessionRequireClientSASLAuth", isTrue(), "false", AT_ONCE,
@@ -298,7 +295,7 @@ public enum Setting {
     ADMIN_ENABLED(OPERATORS, "admin.enableServer", isTrue(), "true", RESTART,
         "Run the [admin server](admin-interfaces.md#admin-server). Reading needs no password"),
     ADMIN_PORT(OPERATORS, "admin.serverPort", number(0, 65_535), "8080", RESTART,
-        "Admin server port; 0 picks a free one. If it is taken, the server warns and runs without it"),
+        "Admin server port; 0 picks a free one. If it is taken, the server only warns"),
     ADMIN_ADDRESS(OPERATORS, "admin.serverAddress", text("a local address"), "0.0.0.0", RESTART,
         "Listen address of the admin server"),
     ADMIN_COMMAND_URL(OPERATORS, "admin.commandURL", text("a path"), "/commands", RESTART, "URL path of the admin commands"),
@@ -352,9 +349,9 @@ public enum Setting {
             + " Put IPv6 addresses in brackets. Names are resolved on every connect. The client part replaces `clientPort` and"
             + " `clientPortAddress`"),
     DYNAMIC_CONFIG_FILE(ENSEMBLE, "dynamicConfigFile", text("a file").in(FILE), "–", RESTART,
-        "Separate file for the `server.N` lines. Its suffix is the version in `/zookeeper/config`. With `reconfigEnabled`,"
-            + " the server [writes a new one](ensemble.md#the-dynamic-configuration-file) for each membership and updates"
-            + " `zoo.cfg`"),
+        "Separate file for the `server.N` lines, which the server"
+            + " [may rewrite](ensemble.md#the-dynamic-configuration-file). Its suffix is the version in"
+            + " `/zookeeper/config`"),
     STANDALONE_ENABLED(ENSEMBLE, "standaloneEnabled", either("true", "false"), "true", RESTART,
         "`false` runs a single server as an ensemble of one (`Mode: leader`)"),
     RECONFIG_ENABLED(ENSEMBLE, "reconfigEnabled", either("true", "false"), "false", RESTART,
@@ -368,25 +365,26 @@ public enum Setting {
     INIT_LIMIT(ENSEMBLE, "initLimit", text("any integer").in(FILE), "10", RESTART,
         "Only shown by `conf`; see `failureTimeout`"),
     SYNC_LIMIT(ENSEMBLE, "syncLimit", text("any integer").in(FILE), "5", RESTART,
-        "For how many ticks a server keeps its clients once it is cut off from the others; at most about half of each session's timeout"),
+        "Ticks for which a cut-off server [keeps its clients](compatibility.md#blips-and-slow-disks)"),
     FAILURE_TIMEOUT(ENSEMBLE, "failureTimeout", number(100, 600_000), "1000", RESTART,
-        "A server without progress for this long (ms) is removed from the view. Must be at least 8 times `heartbeatMillis`,"
-            + " or elections would interrupt each other. An idle server can be removed after three quarters of that time"),
+        "A server without progress for this long (ms) is removed from the view. An idle one can be removed a quarter"
+            + " sooner. Must be at least 8 times `heartbeatMillis`"),
     LAG_TIMEOUT(ENSEMBLE, "lagTimeout", text("auto, off, or 50 to `failureTimeout`"), "auto", RESTART,
-        "A member that delays commits this long (ms) becomes [standby](failures.md#standby-voters). `auto` is four times"
-            + " the others' usual delay, at least 25, and longer if disks are slow or all servers pause. `off` also lengthens the read lease"),
+        "A member that delays commits this long (ms) becomes [standby](failures.md#standby-voters). `auto` is at"
+            + " least 25, and four times the others' usual delay. `off` also lengthens the read lease"),
     STANDBY(ENSEMBLE, "standby", either("true", "false"), "false", RESTART,
         "Keep this voter out of the view unless the view needs it"),
     HEARTBEAT_MILLIS(ENSEMBLE, "heartbeatMillis", number(25, 60_000), "50", RESTART,
-        "Interval (ms) between heartbeats while clients write. An idle ensemble slows down to a quarter of `failureTimeout`, at most 250 ms"),
+        "Interval (ms) between heartbeats while clients write. When idle, it is a quarter of `failureTimeout`, at"
+            + " most 250"),
     SLOW_TIMEOUT(ENSEMBLE, "slowTimeout", number(100, 3_600_000), "5000", RESTART,
-        "A server whose log, or whose fsync for a `write-barrier` `sync`, delays the others this long (ms) is removed from"
-            + " the view. On slow disks it grows to four usual fsyncs"),
+        "A server whose log or barrier delays the others this long (ms) is removed from the view. On slow disks it"
+            + " grows to four usual fsyncs"),
     MIN_VIEW(ENSEMBLE, "minView", text("1 to the number of voters"), "a majority", RESTART,
         "[Smallest view](ensemble.md#minview) allowed"),
     BOOTSTRAP_EXPECT(ENSEMBLE, "bootstrap.expect", text("a majority up to all voters"), "all voters", RESTART,
-        "Empty voters needed to form the first view. A server that ran standalone without data needs only a majority, once"
-            + " `bootstrap.wait` has passed"),
+        "Empty voters needed to form the first view. [Unused standalone servers](../tasks/join-standalone-servers.md)"
+            + " need only a majority"),
     BOOTSTRAP_WAIT(ENSEMBLE, "bootstrap.wait", number(0, 3_600_000), "2000", RESTART,
         "How long (ms) an [empty server](disks.md#empty-servers) waits for an existing ensemble to connect. 0: off"),
     RESTART_GRACE(ENSEMBLE, "restartGrace", number(0, 3_600_000), "10000", RESTART,

@@ -32,93 +32,52 @@ class SettingsFilesTest {
         "a class", "a local address", "a name", "a regular expression",
         "a password", "a path", "a scheme", "super:base64", "an x509 id", "any integer", "name/host");
 
+    /** These adapt while they are unset. Writing out the number in {@link Setting} would turn that off. */
+    private static final Map<Setting, String> ADAPTIVE_DEFAULTS =
+        Map.of(Setting.DISK_RESERVE_BYTES, "by volume size", Setting.CHECKPOINT_MILLIS, "by load");
+
     private static final String INTRODUCTION = """
         # Settings
 
-        `zoo.cfg` is a Java properties file. It overrides `-Dzookeeper.KEY=VALUE`. Sizes accept `k`, `m` and `g`. Allowed values are in
+        This page lists the keys of `zoo.cfg`. Most installations need only `dataDir`, `clientPort` and the
+        [`server.N` lines](#ensemble).
+
+        The file overrides `-Dzookeeper.KEY=VALUE`. Sizes accept `k`, `m` and `g`. Allowed values are in
         parentheses; others that ZooKeeper accepts are [replaced, with a warning](compatibility.md#configuration-keys).
 
         - *file* keys work only in the file.
         - *-D* keys also work as `-DKEY=VALUE`.
         - *live* keys take effect on [reload](../tasks/reload-the-configuration.md); the others need a restart.
         - *Replicated* keys have one value for the whole ensemble.
-
-        `SettingsFilesTest` generates this page from `Setting.java`.
         """;
 
     private static final String LIMITS_AND_FORMATS = """
 
         ## Memory budget
 
-        Each kind of data has a share. The shares total 90% of the heap and 36% of direct memory
-        (`-XX:MaxDirectMemorySize`, counted up to the heap's size).
+        The server [divides its heap](../internals/architecture.md#shares-of-the-heap) among requests, replies, the
+        cache, watches and ephemerals. When a share is full, most requests only wait;
+        [some fail](compatibility.md#capacity). To enlarge all shares, raise `ZK_SERVER_HEAP` on every server.
 
-        | data | share of the heap | when full |
-        |---|---|---|
-        | Requests being received, and large unanswered ones | 5%, and 5% of direct memory | From half full, requests above 2 KiB wait in their sockets |
-        | Queued requests | 4% | Their connections are not read |
-        | Writes being replicated | 3% | Writers are not read, and multis and writes of 2 KiB or more wait |
-        | Changes not yet checkpointed, and the event journal | 20% | As above. The journal takes at most half; the rest of it is extra |
-        | Indexes of the [stored state](../internals/storage.md#the-state) | 4% | Blocks grow, and runs are merged |
-        | `cacheBytes`, and large child lists | 8% and 4% | Entries are evicted |
-        | Watches and ephemerals | 24% | They [borrow](#watches-and-ephemerals) 6% from the cache, and then 10% from the changes |
-        | A response that is not streamed | 6%, at most 64 MiB | MARSHALLINGERROR, logged |
-        | Streamed responses | 8% | The client that holds the most is disconnected. A single response may take twice this share, or the share plus one znode's data |
-        | Unsent output | 25% of direct memory | From half full, responses wait once a client's output would reach 16 KiB. When full, the client with the most is disconnected |
-        | Audit log queue | 1% | Entries are dropped and counted |
-        | Admin responses | 3%, and 6% of direct memory | Long lists are streamed; the longest idle connection is closed |
-
-        Two things come on top, so do not plan to fill every share at once. Under a non-durable policy, writes that wait for a slow disk may take an eighth of the heap.
-        [Recursive removals](../tasks/clickhouse.md#recursive-removals) may take about a third of it until the next checkpoint.
-
-        Waiting requests are served in order of arrival, and other clients' pings and small requests pass them. Their sessions do not
-        expire, but a client may reconnect after waiting for most of its session timeout. While others wait for memory, a client that
-        stalls for two seconds in a large request or response is disconnected.
-
-        Connections are outside the budget. Each takes a few KiB, plus up to 12 KiB for input, and several times that with TLS.
-        On a small heap, set `maxCnxns` if you could get tens of thousands.
+        - Leave heap to spare under a non-durable policy, or with ClickHouse's recursive removals. They can take an
+          eighth and a third of it on top of the budget.
+        - Connections are outside the budget. On a small heap, set `maxCnxns` if you could get tens of thousands.
+        - If you start `java` yourself, pass `-XX:G1HeapRegionSize=4m`. Otherwise one large response can crash a server
+          with a heap below 8 GB, even if half of it is free.
 
         ### Watches and ephemerals
 
-        Together they may take 40% of the heap. Setting `watchBytes` or `ephemeralBytes` above its default raises that total by as much.
+        Together they may take 40% of the heap, which holds [millions](../tasks/production.md#sizing). Setting
+        `watchBytes` or `ephemeralBytes` above its default raises that total by as much.
 
-        | item | bytes, with compressed references |
-        |---|---|
-        | The first watch on a path | 60 plus the path |
-        | Each watch on a path that many clients share | 15 to 25 |
-        | A persistent watch | As two watches |
-        | A path with recursive watches | Another 130 plus the path |
-        | An ephemeral, container or TTL node | 90 plus the path |
+        A create beyond a limit fails with `BADARGUMENTS`. A watch beyond a limit closes its connection. The client
+        retries, and [expires](compatibility.md#clients-that-are-refused-repeatedly) if it is refused for a whole
+        session timeout. A server also closes the connections with the most watches if ephemerals from other servers
+        need their memory.
 
-        The limit for one connection counts its watches as if it shared no path.
-
-        A create beyond a limit fails with BADARGUMENTS. A watch beyond a limit closes its connection, because Curator's caches would ignore an error.
-        The client retries, possibly at another server, and [expires](compatibility.md#clients-that-are-refused-repeatedly) if it is refused for a whole session timeout.
-        A server also closes the connections with the most watches if ephemerals
-        that other servers have admitted need their memory.
-
-        No client loses its watches to make room for another's, so leaked watches stay until their client disconnects. A [reserve](../internals/architecture.md#the-watch-reserve) for clients with few watches keeps locks and latches working meanwhile.
-        The runbook says how to [find the leak](../tasks/troubleshooting.md#memory-is-running-out).
-
-        ## Built-in limits
-
-        See also those on [replies](compatibility.md#capacity), [replays](compatibility.md#persistent-watches-after-a-reconnect),
-        [open files](admin-interfaces.md#open-files) and [ClickHouse](../tasks/clickhouse.md#limits).
-
-        | resource | limit | when exceeded |
-        |---|---|---|
-        | Queued requests of one client | 1,024, or 4 MiB | Its socket is not read |
-        | A listing or a znode's data | 3% of the heap, at most 8 MiB | It is [streamed](compatibility.md#large-responses) |
-        | Watches that `restart --keep-clients` passes on | About 2 million per GB of heap, and a quarter of what is left for one client | The other clients reconnect |
-        | Concurrent streamed responses | 64 | Further ones wait |
-        | Concurrent streamed `multiRead` responses in ZooKeeper's form, in addition | One per 17 MB of heap, at most 64 | Further ones wait |
-        | Admin and `/metrics` connections | 200 | The longest idle one is closed, so health checks get through |
-        | A server's in-flight writes of 16 KiB or more | 2 MiB; multis count four times | They queue, one per connection; other clients' smaller writes pass |
-        | A server's in-flight multis | 256 KiB | They queue, because applying one blocks other writes |
-        | A server's in-flight quota changes | 1 | They queue; after a large one, other writes get nine times as long first |
-
-        If you start `java` yourself, pass `-XX:G1HeapRegionSize=4m`. Otherwise objects of 512 KiB or more fragment a heap below 8 GB,
-        and one large response can crash a server whose heap is half free.
+        Leaked watches stay until their client disconnects, so
+        [find the leak](../tasks/troubleshooting.md#memory-is-running-out). Meanwhile, a
+        [reserve](../internals/architecture.md#the-watch-reserve) for clients with few watches keeps locks working.
 
         ## File formats
 
@@ -146,7 +105,8 @@ class SettingsFilesTest {
                 if (hasTwinForClients(setting)) {
                     twins.add("`" + setting.key + "`");
                 } else {
-                    text.append("| `").append(setting.key).append('`').append(marks(setting)).append(" | ").append(setting.absent)
+                    text.append("| `").append(setting.key).append('`').append(marks(setting))
+                        .append(" | ").append(shownDefault(setting))
                         .append(" | ").append(cell(setting.meaning + range(setting))).append(" |\n");
                 }
             }
@@ -163,6 +123,10 @@ class SettingsFilesTest {
         Setting twin = KeySpelling.setting(setting.key.replaceFirst("ssl\\.quorum\\.|metricsProvider\\.ssl\\.", "ssl."));
         return twin != null && twin != setting && twin.form.equals(setting.form) && twin.absent.equals(setting.absent)
             && setting.live == (twin.live && setting.section != Setting.Section.OPERATORS);
+    }
+
+    private static String shownDefault(Setting setting) {
+        return ADAPTIVE_DEFAULTS.getOrDefault(setting, setting.absent);
     }
 
     private static String marks(Setting setting) {
@@ -228,8 +192,9 @@ class SettingsFilesTest {
             return IntStream.rangeClosed(1, 3).mapToObj(id -> "#server." + id + "=zk" + id + ".example.org:2888:3888")
                 .collect(Collectors.joining("\n"));
         }
-        String absent = setting.absent.equals("–") ? setting.form.range() : setting.absent.replace("`", "");
-        return "#" + setting.key + "=" + (setting.absent.matches("[\\w.-]+") ? absent : "<" + absent + ">");
+        String shown = shownDefault(setting);
+        String absent = shown.equals("–") ? setting.form.range() : shown.replace("`", "");
+        return "#" + setting.key + "=" + (shown.matches("[\\w.-]+") ? absent : "<" + absent + ">");
     }
 
     private static void assertSays(Path file, String text) throws IOException {
