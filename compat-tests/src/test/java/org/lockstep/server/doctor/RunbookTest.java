@@ -2,6 +2,7 @@ package org.lockstep.server.doctor;
 
 import static org.apache.zookeeper.CreateMode.EPHEMERAL_SEQUENTIAL;
 import static org.apache.zookeeper.CreateMode.PERSISTENT;
+import static org.apache.zookeeper.ZooDefs.Ids.CREATOR_ALL_ACL;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,12 +21,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +36,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.Cleanup;
@@ -46,10 +51,14 @@ import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.server.doctor.Runbook.Entry;
 import org.lockstep.wire.door.FreePorts;
 
-/** Causes the symptom of each runbook entry, and checks that the first command on the page names the cause. */
+/**
+ * Causes the symptom of each runbook entry, and checks that the first command on the page names the cause. Also runs
+ * every command on a plain and on a secured ensemble. All commands follow the page's opening block.
+ */
 @Tag("slow")
 class RunbookTest {
     private static final int SESSION_MILLIS = 40_000;
+    private static final String BACKUP = "zk backup --follow --rotate=24h --keep=7 --to=DIR";
 
     /** A standalone process that chooses its own admin port, so the commands have to ask for it. */
     private static ServerProcess shared;
@@ -76,11 +85,69 @@ class RunbookTest {
 
     @BeforeEach
     void readEntry(TestInfo test) throws IOException {
-        commands = Runbook.commands()
-                .get(test.getTestMethod()
-                        .orElseThrow()
-                        .getAnnotation(Entry.class)
-                        .value());
+        Entry entry = test.getTestMethod().orElseThrow().getAnnotation(Entry.class);
+        commands = entry == null ? List.of() : Runbook.commands().get(entry.value());
+    }
+
+    @ParameterizedTest(name = "secured: {0}")
+    @ValueSource(booleans = {false, true})
+    void everyCommandWorksAfterTheOpeningBlock(boolean secured) throws Exception {
+        RunbookEnsemble ensemble = cleanup.closeLater(new RunbookEnsemble(directory, secured));
+        RunbookShell shell = ensemble.start();
+        Set<String> untested = Runbook.toolCalls();
+        Check check = (command, patterns) -> {
+            assertTrue(untested.remove(command), "The page lacks " + command);
+            shell.sees(command, patterns);
+        };
+        check.sees("lockstep status", "3 of 3 voters are serving: one server may be restarted");
+
+        // Only the password reveals these znodes, because the operator's certificate is not the application's.
+        List<ACL> acl = secured ? CREATOR_ALL_ACL : OPEN_ACL_UNSAFE;
+        ZooKeeper app = cleanup.closeLater(ensemble.connect(SESSION_MILLIS));
+        for (String path : List.of("/locks", "/locks/a", "/app", "/app/a", "/app/b")) {
+            app.create(path, null, acl, PERSISTENT);
+        }
+        app.exists(app.create("/locks/a/holder-", null, acl, EPHEMERAL_SEQUENTIAL), true);
+        shell.with("ID", session(app)).with("IP", "127.0.0.1").with("ADDRESS", "127.0.0.1");
+        shell.with("PATH", "/app").with("DIR", backups());
+        ScriptRunner.Running backup = cleanup.closeLater(shell.start(BACKUP));
+
+        check.sees("zk status", "3 of 3 voters are serving");
+        check.sees("lockstep status -o roles", "\n3 .* member");
+        check.sees("lockstep doctor", "ok +role");
+        check.sees("lockstep server reload", "exit code 0", "Configuration read again");
+        check.sees("zk events", "begins: servers");
+        check.sees("zk events --since 1h", "begins: servers");
+        check.sees("zk sessions --id ID", "State +connected", "/locks/a/holder-");
+        check.sees("zk sessions --client IP", session(app) + " +connected");
+        check.sees("zk sessions --client ADDRESS", session(app) + " +connected");
+        check.sees("zk sessions --path /locks/a", session(app) + " .*/locks/a/holder-");
+        check.sees("zk history /locks/a", "created .*/locks/a/holder-");
+        check.sees("admin HOST monitor", "\"znode_count\"");
+        check.sees("admin HOST monitor | grep -e memory_ -e '\"error'", "memory_watches_limit_bytes");
+        check.sees("admin HOST connections", session(app));
+        check.sees("admin HOST watches", "/locks/a/holder-");
+        check.sees("admin HOST dump", "/locks/a/holder-");
+
+        Await.until("the first backup", () -> backup.said().contains("Verified"));
+        check.sees("zkcli getAllChildrenNumber PATH", "(?m)^2$");
+        check.sees("zkcli deleteall PATH", "exit code 0");
+        check.sees("zk history PATH", "deleted .* /app/a");
+        check.sees("zk restore --undelete PATH --dry-run DIR", "3 znodes differ below /app; nothing was written");
+        check.sees("zk restore --undelete PATH DIR", "\\+ /app/a");
+        assertEquals(2, app.getAllChildrenNumber("/app"));
+        check.sees("lockstep restore --verify DIR", "intact, restorable from zxid");
+
+        keepWriting(app, "/app/a");
+        check.sees("zk top", "sessions.*\n.*" + session(app));
+        check.sees("admin HOST top", "/app/a");
+        assertEquals(Set.of(), untested, "These commands of the page were not run");
+
+        shell.set("ADMIN_PORT", FreePorts.next()).sees("admin HOST monitor | grep memory_", "curl: \\(7\\)");
+    }
+
+    private interface Check {
+        void sees(String command, String... patterns) throws Exception;
     }
 
     @Entry("Writes fail or hang")
@@ -89,8 +156,13 @@ class RunbookTest {
         ensemble.server(1).stop();
         ensemble.server(2).stop();
 
-        firstCommand(ensemble.server(0))
-                .sees("\n2 .* down", "\n3 .* down", "servers \\[2, 3] cannot be reached", "writes have stopped");
+        shell(ensemble.server(0))
+                .sees(
+                        first(),
+                        "\n2 .* down",
+                        "\n3 .* down",
+                        "servers \\[2, 3] cannot be reached",
+                        "writes have stopped");
     }
 
     @Entry("Writes are slow")
@@ -99,16 +171,16 @@ class RunbookTest {
         create(writer, "/hot");
         keepWriting(writer, "/hot");
 
-        firstCommand(shared).sees("busiest znodes.*\n +[0-9.]+ +/hot", "sessions.*\n.*" + session(writer));
+        shell(shared).sees(first(), "busiest znodes.*\n +[0-9.]+ +/hot", "sessions.*\n.*" + session(writer));
     }
 
     @Entry("Sessions expire")
     void aClientFallsSilent() throws Exception {
         RawClient silent = cleanup.closeLater(RawClient.withSession(shared.port(), 4000));
 
-        firstCommand(shared)
+        shell(shared)
                 .with("ID", "0x" + Long.toHexString(silent.sessionId()))
-                .sees("expired at .*no contact", "Address +127.0.0.1:", "Timeout +4000 ms");
+                .sees(first(), "expired at .*no contact", "Address +127.0.0.1:", "Timeout +4000 ms");
     }
 
     @Entry("A lock is stuck")
@@ -118,7 +190,7 @@ class RunbookTest {
         holder.create("/locks/a/holder-", null, OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
         client(shared).create("/locks/a/waiter-", null, OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
 
-        firstCommand(shared).sees(session(holder) + " +connected +127.0.0.1:.*/holder-0+\n.*/waiter-0+1\n");
+        shell(shared).sees(first(), session(holder) + " +connected +127.0.0.1:.*/holder-0+\n.*/waiter-0+1\n");
     }
 
     @Entry("A disk is full")
@@ -127,7 +199,7 @@ class RunbookTest {
         ServerProcess server = embedded(options -> options.set("diskReserveBytes", Long.toString(reserveBytes)))
                 .start();
 
-        firstCommand(server).sees("A disk is nearly full: writes that add data are refused");
+        shell(server).sees(first(), "A disk is nearly full: writes that add data are refused");
         ZooKeeper client = client(server);
         assertThrows(KeeperException.SystemErrorException.class, () -> create(client, "/more"));
     }
@@ -140,8 +212,10 @@ class RunbookTest {
                 .set("server.2", "192.0.2.1:2888:3888"));
         assertThrows(IOException.class, server::start);
 
-        firstCommand(server)
-                .sees("FAIL .*192.0.2.1 is not an address of this machine; correct .*myid if this is not server 2");
+        shell(server)
+                .sees(
+                        first(),
+                        "FAIL .*192.0.2.1 is not an address of this machine; correct .*myid if this is not server 2");
     }
 
     @Entry("A server runs but does not answer")
@@ -151,15 +225,16 @@ class RunbookTest {
         ServerProcess frozen = ensemble.start().server(2);
         frozen.freeze();
 
-        firstCommand(frozen).sees("FAIL +role .* is suspended .* kill -CONT " + frozen.pid(), "1 error,");
-        new Operator(frozen, "lockstep status -o roles")
+        shell(frozen).sees(first(), "FAIL +role .* is suspended .* kill -CONT " + frozen.pid(), "1 error,");
+        shell(frozen)
                 .sees(
+                        "lockstep status -o roles",
                         "\n3 .* not answering",
                         "Server 3 .* accepts connections, .* lockstep doctor",
                         "2 of 3 voters are serving:");
 
-        new Operator(frozen, commands.get(1)).with("PID", frozen.pid()).run();
-        firstCommand(frozen).sees("ok +role");
+        shell(frozen).with("PID", frozen.pid()).run(commands.get(1));
+        shell(frozen).sees(first(), "ok +role");
     }
 
     @Entry("Connections are refused")
@@ -172,9 +247,9 @@ class RunbookTest {
             }
         });
 
-        firstCommand(server)
+        shell(server)
                 .with("ADDRESS", "127.0.0.1")
-                .sees("maxClientCnxns=60 connections from that address are open");
+                .sees(first(), "maxClientCnxns=60 connections from that address are open");
     }
 
     @Entry("Memory is running out")
@@ -187,9 +262,8 @@ class RunbookTest {
             });
         }
 
-        String output = firstCommand(shared)
-                .with("HOST:8080", shared.host() + ":" + shared.word("admn").split(" ")[1])
-                .run();
+        String output =
+                shell(shared).set("ADMIN_PORT", shared.word("admn").split(" ")[1]).run(first());
         assertTrue(
                 metric(output, "memory_ephemerals_bytes") > 0.9 * metric(output, "memory_ephemerals_limit_bytes"),
                 output);
@@ -204,16 +278,11 @@ class RunbookTest {
         Await.until("the first backup", () -> backup.said().contains("Verified"));
         ZKUtil.deleteRecursive(client, "/app");
 
-        firstCommand(shared).with("PATH", "/app").sees("deleted +session " + session(client) + " +/app\n");
-        new Operator(shared, commands.get(1)).with("ID", session(client)).sees("Address +127.0.0.1:");
-        new Operator(shared, commands.get(2))
-                .with("PATH", "/app")
-                .with("DIR", backups())
-                .sees("by session " + session(client), "3 znodes differ below /app; nothing was written");
-        String output = new Operator(shared, commands.get(3))
-                .with("PATH", "/app")
-                .with("DIR", backups())
-                .run();
+        RunbookShell shell = shell(shared).with("PATH", "/app").with("ID", session(client)).with("DIR", backups());
+        shell.sees(first(), "deleted +session " + session(client) + " +/app\n");
+        shell.sees(commands.get(1), "Address +127.0.0.1:");
+        shell.sees(commands.get(2), "by session " + session(client), "3 znodes differ below /app; nothing was written");
+        String output = shell.run(commands.get(3));
         assertEquals(2, client.getAllChildrenNumber("/app"), output);
     }
 
@@ -222,9 +291,9 @@ class RunbookTest {
         ServerProcess server =
                 embedded(options -> options.set("admin.enableServer", "false")).start();
 
-        firstCommand(server)
+        shell(server)
                 .with("LOG", "'" + startBackup(server).err() + "'")
-                .sees("Cannot start a new backup .* check admin.enableServer");
+                .sees(first(), "Cannot start a new backup .* check admin.enableServer");
     }
 
     @Entry("Data is damaged or lost")
@@ -240,9 +309,9 @@ class RunbookTest {
         writeUntilTheLogIsTrimmed(ensemble.server(1));
         damaged.start();
 
-        firstCommand(damaged).sees("warn +data .* found its data damaged, .*/damaged-[0-9]+", "ok +role");
-        new Operator(ensemble.server(0), "lockstep status").sees("Server 3 has quarantined data", "3 of 3 voters");
-        new Operator(ensemble.server(0), "lockstep status -o json").sees("\"id\": 3, .*\"quarantined_directories\": 1");
+        shell(damaged).sees(first(), "warn +data .* found its data damaged, .*/damaged-[0-9]+", "ok +role");
+        shell(ensemble.server(0)).sees("lockstep status", "Server 3 has quarantined data", "3 of 3 voters");
+        shell(ensemble.server(0)).sees("lockstep status -o json", "\"id\": 3, .*\"quarantined_directories\": 1");
         assertEquals(1, client(damaged).getData("/kept", false, null).length);
         String[] aroundCopy = damaged.log().split("Now using the state copied from another server", 2);
         assertEquals(2, aroundCopy.length, damaged.log());
@@ -255,7 +324,7 @@ class RunbookTest {
         ServerProcess server = embedded(options -> {}).start();
         Files.delete(server.dataDir().resolve("lockstep-3/log.mdb"));
 
-        firstCommand(server).sees("log.mdb.* Stop any cleanup job");
+        shell(server).sees(first(), "log.mdb.* Stop any cleanup job");
     }
 
     @Entry("Writes are not fsynced")
@@ -264,7 +333,7 @@ class RunbookTest {
                 embedded(options -> options.set("forceSync", "no")).start();
         assertEquals("1", server.mntr().get("zk_unsafe_fsync_policy"));
 
-        firstCommand(server).sees("warn .*no-sync: a power loss can lose acknowledged writes", "forceSync");
+        shell(server).sees(first(), "warn .*no-sync: a power loss can lose acknowledged writes", "forceSync");
     }
 
     @Entry("A server list is not in force")
@@ -274,7 +343,7 @@ class RunbookTest {
         ensemble.options().get(2).set("server.4", "127.0.0.1:" + FreePorts.next() + ":1:observer");
         ensemble.server(2).start();
 
-        firstCommand(ensemble.server(0)).sees("is not in force: 1 of the voters .* Restart ");
+        shell(ensemble.server(0)).sees(first(), "is not in force: 1 of the voters .* Restart ");
     }
 
     @Entry("A clock is wrong")
@@ -290,7 +359,7 @@ class RunbookTest {
                         "FAKETIME_FORCE_MONOTONIC_FIX", "0",
                         "NO_FAKE_STAT", "1"));
 
-        firstCommand(ensemble.start().server(0)).sees("The clock of server 3 is 3[56][0-9.]+ s ahead");
+        shell(ensemble.start().server(0)).sees(first(), "The clock of server 3 is 3[56][0-9.]+ s ahead");
     }
 
     @Entry("A certificate expires")
@@ -308,15 +377,20 @@ class RunbookTest {
                         .set("ssl.keyStore.location", file.toString()))
                 .start();
 
-        firstCommand(server)
+        shell(server)
                 .sees(
+                        first(),
                         "CN=zk1 in .*key.pem expires at "
                                 + key.getCertificate().getNotAfter().toInstant(),
                         "0 errors");
     }
 
-    private Operator firstCommand(ServerProcess server) {
-        return new Operator(server, commands.get(0));
+    private String first() {
+        return commands.get(0);
+    }
+
+    private RunbookShell shell(ServerProcess server) throws IOException {
+        return new RunbookShell(directory, server).unsecured();
     }
 
     private ServerProcess embedded(Consumer<ServerOptions> settings) {
@@ -345,11 +419,8 @@ class RunbookTest {
         return directory.resolve("backups");
     }
 
-    private ScriptRunner.Running startBackup(ServerProcess server) throws IOException {
-        String[] options = {
-            "--follow", "--rotate=24h", "--keep=7", "--server=" + server.connectString(), "--to=" + backups()
-        };
-        return cleanup.closeLater(new ScriptRunner(directory, "lockstep").start("backup", "backup", options));
+    private ScriptRunner.Running startBackup(ServerProcess server) throws Exception {
+        return cleanup.closeLater(shell(server).with("DIR", backups()).start(BACKUP));
     }
 
     private ZooKeeper client(ServerProcess server) throws Exception {

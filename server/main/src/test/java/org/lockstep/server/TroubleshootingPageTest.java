@@ -32,7 +32,7 @@ class TroubleshootingPageTest {
             "metrics",
             "tools/cli");
     private static final Pattern COMMAND = Pattern.compile(
-            "(lockstep|zkCli.sh|curl|journalctl|kubectl|iostat|df|du|ulimit|chronyc|grep|kill|jstack|vmstat|tail) .*");
+            "(lockstep|zk|zkcli|admin|journalctl|kubectl|iostat|df|du|ulimit|chronyc|grep|kill|jstack|vmstat|tail) .*");
     private static final Pattern CODE_SPAN = Pattern.compile("`([^`]+)`");
     private static final Pattern STRING_LITERAL = Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"");
     private static final Pattern LITERAL_CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of secure-an-ensemble.md, while an application writes below {@code /app}. */
+/** Runs secure-an-ensemble.md and the pages that continue it, while an application writes below {@code /app}. */
 @Tag("slow")
 @Tag("root")
 @Tag("install")
@@ -24,7 +24,8 @@ class SecurityWalkThroughTest {
     @Test
     void theEnsembleIsSecuredAndNoClientLosesASessionOrAWrite(@TempDir Path directory) throws Exception {
         String page = ThreeHosts.page("tasks/secure-an-ensemble.md");
-        hosts.follow(between(ThreeHosts.page("getting-started/three-hosts.md"), "Install and configure", "Write a znode"));
+        String guide = ThreeHosts.page("getting-started/three-hosts.md");
+        hosts.follow(between(guide, "Install and configure", "Write a znode"));
         hosts.step("printf 'create /app\\ncreate /app/config secret\\n' | bin/lockstep cli", ".*Created /app/config.*");
 
         hosts.call("export", "CLIENT_FLAGS=" + BELOW_APP);
@@ -32,7 +33,7 @@ class SecurityWalkThroughTest {
         hosts.follow(between(page, "Secure a running ensemble", "Move the clients"));
         hosts.call("stop_clients");
 
-        Matcher properties = CLIENT_PROPERTIES.matcher(between(page, "Move the clients", "Defaults"));
+        Matcher properties = CLIENT_PROPERTIES.matcher(page.substring(page.indexOf("# Move the clients\n")));
         assertTrue(properties.find(), "The page lacks the client's properties");
         hosts.call("install", "-D", "-t", "/etc/app", "/home/zk1/ca/app.pem", "/home/zk1/ca/ca.pem");
         hosts.call(
@@ -40,6 +41,9 @@ class SecurityWalkThroughTest {
                 "CLIENT_FLAGS=" + BELOW_APP + " -D" + properties.group(1).replace("\n", " -D"));
         hosts.call("start_clients", "zk1:2281,zk2:2281,zk3:2281");
         hosts.follow(properties.replaceFirst(""));
+        hosts.follow(ThreeHosts.page("tasks/change-the-super-password.md"));
+        hosts.follow(ThreeHosts.page("tasks/renew-certificates.md"));
+        hosts.follow(ThreeHosts.page("tasks/change-the-session-secret.md"));
         hosts.call("stop_clients");
 
         hosts.step("! bin/zkCli.sh -server zk1:2281 get /app/config", ".*Insufficient permission : /app/config.*");
