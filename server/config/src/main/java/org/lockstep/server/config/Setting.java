@@ -54,7 +54,8 @@ public enum Setting {
     CLIENT_PORT_ADDRESS(CLIENTS, "clientPortAddress", text("a local address").in(FILE), "all addresses", RESTART,
         "Listen address of `clientPort`"),
     CLIENT_PORT_UNTIL_TAKEOVER(CLIENTS, "clientPortUntilTakeover", number(0, 65_535).in(FILE), "0", RESTART,
-        "Client port during a [live migration](../tasks/migration.md#live-migration), while ZooKeeper holds `clientPort`. 0: none"),
+        "Client port during a [live migration](../tasks/migrate-live.md#migrate-live), while ZooKeeper holds"
+            + " `clientPort`. 0: none"),
     LISTEN_BACKLOG(CLIENTS, "clientPortListenBacklog", number(-1, Integer.MAX_VALUE), "-1", RESTART,
         "Accept backlog; -1 uses the system default"),
     MAX_CLIENT_CNXNS(CLIENTS, "maxClientCnxns", limit(), "60", AT_ONCE,
@@ -255,7 +256,7 @@ public enum Setting {
         "Rollout stage of the session secret. Only `required` protects sessions"),
     SESSION_SECRET_ACCEPTED_FILE(RIGHTS, "sessionSecretAcceptedFile", text("a file"), "–", RESTART,
         "File with a second secret, accepted while you"
-            + " [change the secret](../tasks/secure-an-ensemble.md#change-the-session-secret)"),
+            + " [change the secret](../tasks/change-the-session-secret.md#change-the-session-secret)"),
     SASL_SECTION(RIGHTS, "sasl.serverconfig", text("a name"), "Server", RESTART,
         "JAAS section that enables [SASL for clients](security.md#sasl-for-clients)"),
     SASL_REQUIRED(RIGHTS, "sessionRequireClientSASLAuth", isTrue(), "false", AT_ONCE,
