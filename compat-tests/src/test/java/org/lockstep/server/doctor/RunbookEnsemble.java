@@ -28,9 +28,6 @@ import org.lockstep.wire.door.FreePorts;
 final class RunbookEnsemble implements AutoCloseable {
     private static final String COMMON = """
             lagTimeout=off
-            failureTimeout=6000
-            slowTimeout=30000
-            heartbeatMillis=125
             admin.serverAddress=127.0.0.1
             """;
     /** The super user's password is "secret". */
@@ -123,6 +120,11 @@ final class RunbookEnsemble implements AutoCloseable {
         }
         String address = servers.get(0).connectString();
         return JavaClients.connect(address, watcher -> new ZooKeeper(address, timeoutMillis, watcher, config));
+    }
+
+    void stopOtherServers() throws IOException {
+        servers.get(1).stop();
+        servers.get(2).stop();
     }
 
     private void control(String action) throws Exception {

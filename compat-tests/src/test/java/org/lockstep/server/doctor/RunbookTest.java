@@ -58,6 +58,7 @@ import org.lockstep.wire.door.FreePorts;
 @Tag("slow")
 class RunbookTest {
     private static final int SESSION_MILLIS = 40_000;
+    private static final String MEMORY = "admin HOST monitor | grep -e '\"memory_' -e '\"error'";
     private static final String BACKUP = "zk backup --follow --rotate=24h --keep=7 --to=DIR";
 
     /** A standalone process that chooses its own admin port, so the commands have to ask for it. */
@@ -124,8 +125,8 @@ class RunbookTest {
         check.sees("zk sessions --path /locks/a", session(app) + " .*/locks/a/holder-");
         check.sees("zk history /locks/a", "created .*/locks/a/holder-");
         check.sees("admin HOST monitor", "\"znode_count\"");
-        check.sees("admin HOST monitor | grep -e memory_ -e '\"error'", "memory_watches_limit_bytes");
-        check.sees("admin HOST connections", session(app));
+        check.sees(MEMORY, "memory_watches_limit_bytes");
+        check.sees("admin HOST connections", "\"session_id\" : " + app.getSessionId());
         check.sees("admin HOST watches", "/locks/a/holder-");
         check.sees("admin HOST dump", "/locks/a/holder-");
 
@@ -143,7 +144,13 @@ class RunbookTest {
         check.sees("admin HOST top", "/app/a");
         assertEquals(Set.of(), untested, "These commands of the page were not run");
 
-        shell.set("ADMIN_PORT", FreePorts.next()).sees("admin HOST monitor | grep memory_", "curl: \\(7\\)");
+        // During an outage, each command must still print the cause.
+        ensemble.stopOtherServers();
+        shell.sees("lockstep status", "\n2 .* down", "writes have stopped");
+        shell.sees("zk status", "servers \\[2, 3] cannot be reached");
+        shell.sees("zk events", "begins: servers");
+        shell.sees(MEMORY, "not currently serving");
+        shell.set("ADMIN_PORT", FreePorts.next()).sees(MEMORY, "curl: \\(7\\)");
     }
 
     private interface Check {
