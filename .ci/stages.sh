@@ -110,7 +110,7 @@ tags[platform]='platform & !install'
 
 stage ci platform-install "the image's scripts, and the commands of the README and the guides" "${PLATFORM[@]}"
 tags[platform-install]=install
-inputs[platform-install]="$SCRIPT_INPUTS tools/dist server/tls README.md docs/getting-started/three-hosts.md docs/tasks/secure-an-ensemble.md"
+inputs[platform-install]="$SCRIPT_INPUTS tools/dist server/tls README.md docs/getting-started/three-hosts.md docs/tasks"
 
 stage ci platform-kubernetes 'a rolling update of the Helm chart' "${KUBERNETES[@]}"
 run_platform-kubernetes() { on_kubernetes rolling; }

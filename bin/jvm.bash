@@ -19,7 +19,7 @@ readonly USERS_FLAGS=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $SERVER_JVMF
 # user_sets REGEX
 user_sets() { [[ $USERS_FLAGS =~ $1 ]]; }
 
-# find_tuning ZOO_CFG: sets TUNING, the flags for speed and memory. docs/tasks/production.md says what they gain.
+# find_tuning ZOO_CFG: sets TUNING, the flags for speed and memory. docs/internals/runtime.md says what they gain.
 find_tuning() {
     # G1 never moves what takes half of a region. In smaller ones large znodes would leave no room in one piece for a large answer.
     TUNING=(-XX:+IgnoreUnrecognizedVMOptions -XX:G1HeapRegionSize=4m)

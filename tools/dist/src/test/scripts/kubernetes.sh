@@ -397,7 +397,7 @@ selects_role() { [[ $(kubectl get service "$name" --output 'jsonpath={.spec.sele
 
 migrate() { kubectl exec -i zookeeper-0 -- env JVMFLAGS=-Xmx256m lockstep migrate "$@" --server localhost:2191; }
 
-# Takes the steps of docs/tasks/migration.md.
+# Takes the steps of docs/tasks/migrate-live.md.
 scenario_migration() {
     local service ordinal followers=() gone=''
     name=zookeeper

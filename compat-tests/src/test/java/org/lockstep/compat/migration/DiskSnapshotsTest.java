@@ -27,7 +27,7 @@ import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.FeatureLevelMark;
 
-/** The routines of "Snapshots of disks" in docs/tasks/restore-disks.md that need no operator afterwards, also on ZooKeeper. */
+/** The routines in docs/tasks/restore-disks.md that need no operator afterwards, also on ZooKeeper. */
 @Tag("slow")
 class DiskSnapshotsTest {
     @TempDir

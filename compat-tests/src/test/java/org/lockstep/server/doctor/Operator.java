@@ -7,36 +7,23 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.lockstep.cli.Lockstep;
 import org.lockstep.compat.clients.Await;
-import org.lockstep.compat.clients.ZkCli;
-import org.lockstep.compat.servers.Command;
 import org.lockstep.compat.servers.ServerProcess;
 
-/** Types a command of the manual on a server's host. Lockstep's own commands run in this JVM, to save CPU time. */
+/** Runs a {@code lockstep} command as on a server's host, but in this JVM, to save CPU time. */
 final class Operator {
     private static final int RETRY_MILLIS = 250;
 
     private final ServerProcess server;
     private final String command;
-    private final Map<String, String> placeholders = new LinkedHashMap<>();
 
     Operator(ServerProcess server, String command) {
         this.server = server;
         this.command = command;
-        with("LOG", "'" + server.logFile() + "'");
-        with("HOST:2181", server.connectString());
-    }
-
-    Operator with(String placeholder, Object value) {
-        placeholders.put(placeholder, value.toString());
-        return this;
     }
 
     /** Repeats the command until one output has a match for each of the regular expressions. */
@@ -53,24 +40,9 @@ final class Operator {
     }
 
     /** Returns both standard output and standard error. */
-    String run() throws Exception {
-        List<String> words = Stream.of(command.split(" ")).map(this::fillIn).toList();
-        List<String> arguments = words.subList(1, words.size());
-        return switch (words.get(0)) {
-            case "lockstep" -> arguments.equals(List.of("doctor")) ? doctor() : lockstep(arguments);
-            case "zkCli.sh" ->
-                String.join(
-                        "\n",
-                        ZkCli.once(server.connectString(), arguments.toArray(String[]::new))
-                                .lines());
-            default -> Command.output("bash", "-c", String.join(" ", words) + " || true");
-        };
-    }
-
-    private String fillIn(String word) {
-        return Pattern.compile("\\b(" + String.join("|", placeholders.keySet()) + ")\\b")
-                .matcher(word)
-                .replaceAll(match -> Matcher.quoteReplacement(placeholders.get(match.group())));
+    String run() {
+        List<String> arguments = Stream.of(command.split(" ")).skip(1).toList();
+        return arguments.equals(List.of("doctor")) ? doctor() : lockstep(arguments);
     }
 
     private String doctor() {
@@ -82,11 +54,7 @@ final class Operator {
     }
 
     private String lockstep(List<String> arguments) {
-        Stream<String> added = switch (arguments.get(0)) {
-            case "status", "events", "sessions", "history" -> Stream.of("--config=" + configDir());
-            case "top" -> Stream.of("--config=" + configDir(), "--iterations=1");
-            default -> Stream.empty();
-        };
+        Stream<String> added = Stream.of("--config=" + configDir());
         StringWriter output = new StringWriter();
         Lockstep.commandLine()
                 .setOut(new PrintWriter(output))

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Writes TARGET/version-2, from which Apache ZooKeeper 3.9 or 3.10 starts. For an ensemble, copy version-2 to each server.",
         exitCodeList = {"0:Success.", "2:Invalid arguments.", "17:The export failed."},
-        footer = "See docs/tasks/migration.md.")
+        footer = "See docs/tasks/back-to-zookeeper.md.")
 final class ExportCommand extends Tool {
     @Parameters(index = "0", paramLabel = "DATADIR", description = "Lockstep's dataDir.")
     private Path dataDir;

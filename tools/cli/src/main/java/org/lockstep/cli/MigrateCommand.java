@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
             "6:For status, no migration is in progress.",
             "17:The step failed or was refused."
         },
-        footer = {"The password is that of Lockstep's super user. See docs/tasks/migration.md.", Tool.TLS_HELP})
+        footer = {"The password is that of Lockstep's super user. See docs/tasks/migrate-live.md.", Tool.TLS_HELP})
 final class MigrateCommand extends Tool {
     @Parameters(arity = "0..1", paramLabel = "ACTION", description = "follow (the default), status, cutover or cancel.")
     private String action = "follow";

@@ -24,6 +24,6 @@ public final class SessionSecretText {
     /** A problem with its consequence and remedy, in whole sentences. */
     public static String warning(String problem) {
         return "Sessions can end: " + problem
-                + ". Restore the previous file or setting, or see docs/tasks/secure-an-ensemble.md#change-the-session-secret.";
+                + ". Restore the previous file or setting, or see docs/tasks/change-the-session-secret.md.";
     }
 }
