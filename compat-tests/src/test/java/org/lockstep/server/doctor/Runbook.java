@@ -48,7 +48,8 @@ final class Runbook {
 
     /** The commands in the numbered steps of each entry, by its title. */
     static Map<String, List<String>> commands() throws IOException {
-        List<String> parts = List.of(page().split("\n## Runbook\n")[1].split("\n## ")[0].split("\n### "));
+        List<String> parts =
+                List.of(page().split("\n## Runbook\n")[1].split("\n## ")[0].split("\n### "));
         Map<String, List<String>> commands = new LinkedHashMap<>();
         for (String entry : parts.subList(1, parts.size())) {
             commands.put(

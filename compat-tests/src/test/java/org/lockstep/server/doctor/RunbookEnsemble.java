@@ -91,7 +91,8 @@ final class RunbookEnsemble implements AutoCloseable {
     }
 
     private void writeSecret(String name, String text) throws IOException {
-        Path file = Files.writeString(Files.createDirectories(home.resolve("ca")).resolve(name), text, UTF_8);
+        Path file =
+                Files.writeString(Files.createDirectories(home.resolve("ca")).resolve(name), text, UTF_8);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
@@ -101,7 +102,8 @@ final class RunbookEnsemble implements AutoCloseable {
         servers.get(2).launch();
         Files.copy(Path.of("../conf/logback.xml"), home.resolve("zk1/logback.xml")); // reload reads the log
         control("start");
-        List<String> addresses = servers.stream().map(ServerProcess::connectString).toList();
+        List<String> addresses =
+                servers.stream().map(ServerProcess::connectString).toList();
         RunbookShell shell = new RunbookShell(home, servers.get(0))
                 .set("SERVERS", String.join(",", addresses))
                 .set("ADMIN_PORT", adminPort);

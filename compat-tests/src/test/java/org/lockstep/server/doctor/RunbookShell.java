@@ -67,7 +67,8 @@ final class RunbookShell {
     void sees(String command, String... patterns) throws Exception {
         Await.untilEmpty(command + " to print " + List.of(patterns), () -> {
             String output = run(command);
-            if (Stream.of(patterns).allMatch(each -> Pattern.compile(each).matcher(output).find())) {
+            if (Stream.of(patterns)
+                    .allMatch(each -> Pattern.compile(each).matcher(output).find())) {
                 return List.of();
             }
             Thread.sleep(RETRY_MILLIS);
@@ -91,8 +92,14 @@ final class RunbookShell {
                 .matcher(command)
                 .replaceAll(match -> Matcher.quoteReplacement(placeholders.get(match.group())));
         return Command.output(
-                "env", "-i", "PATH=" + System.getenv("PATH"), "HOME=" + home, "TMPDIR=" + home,
-                "bash", "-c", REPORTER + block + "\n" + typed + " || true");
+                "env",
+                "-i",
+                "PATH=" + System.getenv("PATH"),
+                "HOME=" + home,
+                "TMPDIR=" + home,
+                "bash",
+                "-c",
+                REPORTER + block + "\n" + typed + " || true");
     }
 
     private String run(Call call) throws Exception {

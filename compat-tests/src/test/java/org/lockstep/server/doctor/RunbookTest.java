@@ -269,8 +269,9 @@ class RunbookTest {
             });
         }
 
-        String output =
-                shell(shared).set("ADMIN_PORT", shared.word("admn").split(" ")[1]).run(first());
+        String output = shell(shared)
+                .set("ADMIN_PORT", shared.word("admn").split(" ")[1])
+                .run(first());
         assertTrue(
                 metric(output, "memory_ephemerals_bytes") > 0.9 * metric(output, "memory_ephemerals_limit_bytes"),
                 output);
@@ -285,7 +286,8 @@ class RunbookTest {
         Await.until("the first backup", () -> backup.said().contains("Verified"));
         ZKUtil.deleteRecursive(client, "/app");
 
-        RunbookShell shell = shell(shared).with("PATH", "/app").with("ID", session(client)).with("DIR", backups());
+        RunbookShell shell =
+                shell(shared).with("PATH", "/app").with("ID", session(client)).with("DIR", backups());
         shell.sees(first(), "deleted +session " + session(client) + " +/app\n");
         shell.sees(commands.get(1), "Address +127.0.0.1:");
         shell.sees(commands.get(2), "by session " + session(client), "3 znodes differ below /app; nothing was written");

@@ -98,7 +98,9 @@ final class SickServerRun {
         views = simulation.checker().views() - views;
         require(100 * slowAnswers <= slowPercent * answers, slowAnswers + " of " + answers + " writes were slow");
         require(stayNanos <= NARROW_STAYS_NANOS, "it was a member for " + stayNanos / SECOND + " s");
-        require(views <= VIEW_CHANGES_MAX, "there were " + views + " view changes");
+        // Two stays take three view changes, and each healthy member that is blamed takes two.
+        int viewsMax = excusesStays ? 3 + 2 * healthy.size() : VIEW_CHANGES_MAX;
+        require(views <= viewsMax, "there were " + views + " view changes");
         require(dropsAtHealthyServers() == drops, "a healthy server dropped its clients");
         require(!outage.members().contains(sick), "the sick server is still a member");
         if (seed % 2 == 0) {

@@ -23,7 +23,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.disk.Positions;
 
-/** Reads the tables of docs/reference/fsync-policy.md, inflicts each row's failure under each policy, and checks the cell. */
+/** Reads the tables of fsync-policy.md, inflicts each row's failure under each policy, and checks the cell. */
 @Tag("slow")
 class LossTableTest {
     private static final int SEEDS = Integer.getInteger("replica.lossSeeds", 4);

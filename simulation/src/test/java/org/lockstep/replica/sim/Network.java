@@ -232,6 +232,14 @@ final class Network {
         }
     }
 
+    /** A proxy between these servers fails, so that the second believes that the first has exited. */
+    void pretendExit(int id, int other) {
+        End gone = ends[id];
+        End peer = ends[other];
+        breakLink(id, other);
+        peer.tell(() -> peer.listener().onProcessGone(gone.self()));
+    }
+
     /** The process on that server is gone, or goes on as another incarnation. */
     void close(int id, boolean refuses) {
         End gone = ends[id];

@@ -62,9 +62,9 @@ final class SharedTroubles {
         READ_BEHIND_A_LONG_REQUEST,
         /** After a blip, one of a member's links works again a moment before the other. */
         UNEVEN_END_OF_A_BLIP,
-        /** A client returns late to a server that does not hear its last one, and is then cut off itself. */
+        /** A client returns late to a server that wrongly believes its last one has exited, and is then cut off. */
         MOVE_INTO_A_PARTITION,
-        /** The same, but nobody hears its last server until then. */
+        /** The same, but its last server is only silent, and nobody hears it until then. */
         MOVE_BETWEEN_PARTITIONS,
         /** The clients of a server that stays cut off must move in time. */
         LASTING_PARTITION
@@ -185,7 +185,7 @@ final class SharedTroubles {
             case CRASH_DURING_A_LONG_REQUEST -> crashDuringLongRequest(victim);
             case READ_BEHIND_A_LONG_REQUEST -> readBehindLongRequest(victim);
             case UNEVEN_END_OF_A_BLIP -> slowDisks(SECOND, () -> endBlipUnevenly(victim));
-            case MOVE_INTO_A_PARTITION -> moveIntoPartition(victim, next -> cutLink(victim, next));
+            case MOVE_INTO_A_PARTITION -> moveIntoPartition(victim, next -> failProxy(victim, next));
             case MOVE_BETWEEN_PARTITIONS ->
                 moveIntoPartition(victim, next -> simulation.network().isolate(victim.serverId()));
             case LASTING_PARTITION -> partition(victim);
@@ -235,8 +235,7 @@ final class SharedTroubles {
     private void crashBesideObserver(Machine victim) {
         pass(between(1000, 10_000));
         // A request that waits for a whole session timeout ends with a lost connection.
-        clients.stream()
-                .filter(client -> client.work() != Work.IDLE).forEach(excused::add);
+        clients.stream().filter(client -> client.work() != Work.IDLE).forEach(excused::add);
         crash(victim);
         pass(2 * TROUBLE_NANOS);
     }
@@ -250,7 +249,10 @@ final class SharedTroubles {
             });
             pass(25 * SECOND);
         }
-        require(machines.get(0).replica().status().decided().viewId() == before, "the view has changed%n%s", simulation);
+        require(
+                machines.get(0).replica().status().decided().viewId() == before,
+                "the view has changed%n%s",
+                simulation);
     }
 
     private void blip(List<Machine> victims, long nanos) {
@@ -424,15 +426,28 @@ final class SharedTroubles {
             pass(15_900 * MILLI);
             trouble.accept(nextId);
             world.runTo(holder::isConnected, 3 * SECOND);
+            Machine next = simulation.machine(nextId);
+            require(
+                    !holder.isConnected()
+                            || holder.serverId() != nextId
+                            || next.state().sessionOwner(holder.sessionId()).serverId() == nextId,
+                    "a client is answered although its last server may expire it%n%s",
+                    simulation);
             simulation.network().heal();
             simulation.network().isolate(nextId);
-            if (holder.serverId() == nextId && holder.isConnected()) {
-                world.runTo(() -> !holder.isConnected() || !last.state().hasSession(holder.sessionId()), TROUBLE_NANOS);
-                require(!holder.isConnected(), "a client trusts a session that has expired%n%s", simulation);
-            }
+            world.runTo(() -> !last.state().hasSession(holder.sessionId()), TROUBLE_NANOS);
+            require(
+                    !holder.isConnected() || holder.serverId() != nextId,
+                    "a client trusts a session that has expired%n%s",
+                    simulation);
             holder.leave();
             simulation.network().heal();
         });
+    }
+
+    private void failProxy(Machine machine, int otherId) {
+        cutLink(machine, otherId);
+        simulation.network().pretendExit(machine.serverId(), otherId);
     }
 
     private void cutLink(Machine machine, int otherId) {

@@ -49,7 +49,7 @@ class SharedTroublesTest {
         OBSERVER_WAITS_FOR_A_DEAD_MEMBER(
                 Scenario.CRASH_BESIDE_AN_OBSERVER,
                 DISCONNECTED,
-                edit("frontend/session/Renewals", "heardIds.removeAll(unheardIds);", "")),
+                edit("frontend/session/Renewals", "askedIds.removeAll(exitedIds);", "")),
         OBSERVER_GIVES_UP_ON_IDLE_CLIENTS(
                 Scenario.BLIP_OF_AN_OBSERVER,
                 DISCONNECTED,
@@ -86,14 +86,14 @@ class SharedTroublesTest {
                 Scenario.MOVES_ON_SLOW_DISKS,
                 "is not kept",
                 edit("frontend/session/EarlyAnswers", "&& isSilent", "&& false")),
-        RENEWS_BESIDE_A_SERVER_THAT_WAS_NOT_ASKED(
-                Scenario.MOVE_INTO_A_PARTITION,
-                "trusts a session",
-                edit("frontend/session/Renewals", "keepers.unheardIds(), attaches", "Set.of(), attaches")),
-        A_RETURNING_SERVER_MISSES_THE_RENEWAL(
+        LEAVES_OUT_A_SILENT_SERVER(
                 Scenario.MOVE_BETWEEN_PARTITIONS,
-                "trusts a session",
-                edit("frontend/session/Renewals", "sessions.reportRenewed(renewed);", "")),
+                "is answered",
+                edit("frontend/session/Sessions", "outages.hasExited(serverId) && ", "")),
+        RENEWS_BESIDE_A_SERVER_THAT_SEEMED_TO_EXIT(
+                Scenario.MOVE_INTO_A_PARTITION,
+                "is answered",
+                edit("frontend/session/Renewals", "keepers.exitedIds(), attaches", "Set.of(), attaches")),
         HANDSHAKE_WAITS_FOR_THE_DISK(
                 Scenario.RECONNECTION_ON_SLOW_DISKS,
                 "cannot reconnect",

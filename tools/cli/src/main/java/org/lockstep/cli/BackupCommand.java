@@ -41,7 +41,8 @@ import picocli.CommandLine.Option;
             "2:Invalid arguments.",
             "17:The backup is damaged or could not be written."
         },
-        footer = {"If ACLs protect any znode, give the super user's password. See docs/tasks/back-up.md.", Tool.TLS_HELP})
+        footer = {"If ACLs protect any znode, give the super user's password. See docs/tasks/back-up.md.", Tool.TLS_HELP
+        })
 final class BackupCommand extends Tool {
     private static final int REFUSED = 1;
     private static final String STANDARD_OUTPUT = "-";

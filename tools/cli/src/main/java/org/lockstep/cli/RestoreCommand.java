@@ -56,7 +56,10 @@ import picocli.CommandLine.Parameters;
             "2:Invalid arguments.",
             "17:A part of the backup is missing, damaged or unreadable."
         },
-        footer = {"With --server, give a password if the ACLs require one. See docs/tasks/restore-a-backup.md.", Tool.TLS_HELP})
+        footer = {
+            "With --server, give a password if the ACLs require one. See docs/tasks/restore-a-backup.md.",
+            Tool.TLS_HELP
+        })
 final class RestoreCommand extends Tool {
     private static final int REFUSED = 1;
     private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/getting-started/testing.md: installs lockstep-testing, and uses it in src/test/consumer, outside the reactor. */
+/** Follows testing.md: installs lockstep-testing, and uses it in src/test/consumer, outside the reactor. */
 @Tag("slow")
 @Tag("root")
 @Tag("release")

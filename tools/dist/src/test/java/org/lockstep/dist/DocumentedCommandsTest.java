@@ -64,7 +64,9 @@ class DocumentedCommandsTest {
     @Test
     void anotherTestCoversEachCommandThatCannotRun() throws Exception {
         for (Map.Entry<String, String> entry : CANNOT_RUN.entrySet()) {
-            assertTrue(commandsOf("docs/getting-started/install.md").contains(entry.getKey()), "The page lacks " + entry.getKey());
+            assertTrue(
+                    commandsOf("docs/getting-started/install.md").contains(entry.getKey()),
+                    "The page lacks " + entry.getKey());
             String[] test = entry.getValue().split("#");
             Class<?> type = Class.forName(getClass().getPackageName() + "." + test[0]);
             assertTrue(

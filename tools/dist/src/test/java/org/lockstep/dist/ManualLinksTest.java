@@ -148,7 +148,8 @@ class ManualLinksTest {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
                 boolean isGenerated = Stream.of("target", ".git", "data", "logs")
-                        .anyMatch(name -> directory.endsWith(name) && Files.exists(directory.resolveSibling("pom.xml")));
+                        .anyMatch(
+                                name -> directory.endsWith(name) && Files.exists(directory.resolveSibling("pom.xml")));
                 return isGenerated ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
             }
 

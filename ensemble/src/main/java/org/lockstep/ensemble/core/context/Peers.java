@@ -119,6 +119,7 @@ public final class Peers {
         /** See {@link Message.CommitLimit}; 0 if it has sent none. */
         public long commitLimitNanos;
         boolean isDisconnected;
+        boolean hasExited;
         public long answeredAt = NEVER;
         public long answeredMeAt = NEVER;
 
@@ -161,6 +162,7 @@ public final class Peers {
         }
         peer.heardAt = context.running.now();
         peer.isDisconnected = false;
+        peer.hasExited = false;
         peer.messages++;
     }
 
@@ -353,6 +355,20 @@ public final class Peers {
             peer.joinAt = NEVER;
             peer.isDisconnected = true;
         }
+    }
+
+    /** That process has probably exited. */
+    public void exited(MemberId process) {
+        Peer peer = of(process.serverId());
+        if (peer != null && process.equals(peer.member)) {
+            peer.hasExited = true;
+        }
+    }
+
+    /** Whether the last process that was heard from this server has probably exited. */
+    public boolean hasExited(int serverId) {
+        Peer peer = of(serverId);
+        return peer != null && peer.hasExited;
     }
 
     /** The lowest {@link Message.CommitLimit} of the live members; 0 if none has sent one. */

@@ -70,6 +70,11 @@ public final class EnsembleMember {
         return lifecycle.status();
     }
 
+    /** Whether the last process that was heard from that server has probably exited. */
+    public boolean hasExited(int serverId) {
+        return context.peers.hasExited(serverId);
+    }
+
     /** What this process knows of the others. It is computed for each call. */
     public Standing standing() {
         return lifecycle.handler().standing(context.peers.contacts());

@@ -269,6 +269,7 @@ final class Lifecycle {
     /** That process has probably exited. */
     void processGone(MemberId process) {
         causes.exited(process);
+        context.peers.exited(process);
     }
 
     private boolean awaitsRestart() {

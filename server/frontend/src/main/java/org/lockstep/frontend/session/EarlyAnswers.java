@@ -23,7 +23,7 @@ import org.lockstep.wire.door.Refusal;
  * A client that has sent nothing but a login gets none: kazoo would take one for the login's reply, and stop for good.
  *
  * <p>A client trusts its session after any reply. So this server first asks every server that could expire the
- * session to renew it: the members, and the one that had the client. It leaves out only those that none of them hears.
+ * session to renew it: the members, and the one that had the client. It leaves out only those that have exited.
  */
 @NullMarked
 final class EarlyAnswers {
@@ -130,7 +130,11 @@ final class EarlyAnswers {
         if (connection.hasSession() || !connection.isOpen()) {
             return true;
         }
-        boolean isLate = now - handshake.renewedNanos > handshake.timeoutNanos()
+        // A server that is cut off cannot renew the session, and would not notice its end.
+        boolean isCutOff =
+                connection.channel.hasAnsweredHandshake() && !order.role().servesClients();
+        boolean isLate = isCutOff
+                || now - handshake.renewedNanos > handshake.timeoutNanos()
                 || now - handshake.sinceNanos > TIMEOUTS_MAX * handshake.timeoutNanos();
         if (isLate) {
             connection.close(Refusal.NOT_SERVING, "its session could not be resumed in time");
@@ -162,7 +166,8 @@ final class EarlyAnswers {
                 asked.stream().filter(handshake -> !handshake.isAnnounced).toList();
         if (!fresh.isEmpty()) {
             fresh.forEach(handshake -> handshake.isAnnounced = true);
-            renewals.announce(keepers.heardIds(), fresh.stream().map(this::attachOf).toList());
+            renewals.announce(
+                    keepers.askedIds(), fresh.stream().map(this::attachOf).toList());
         }
         List<Attach> own = renewals.renew(asked.stream().map(this::attachOf).toList());
         renewals.ask(view, keepers, own, (renewed, sinceNanos) -> answer(asked, renewed, sinceNanos));

@@ -22,8 +22,8 @@ import org.lockstep.replica.view.EnsembleView;
  * Asks other servers directly to restart the timeouts of sessions. It takes the place of a commit while those are slow.
  * A server that confirms a session does not expire it within a timeout from the question. Older releases do not answer.
  *
- * <p>A question names the servers that could expire the sessions too, but that the sender does not hear. A server that
- * hears one of them renews nothing. Otherwise it also reports the sessions through the log, in case one returns.
+ * <p>Only a server that has exited is left out. A silent one may be behind a partition, and expire the sessions when
+ * that shifts. A failed proxy can look like an exit, so a server that hears one that was left out renews nothing.
  */
 @NullMarked
 final class Renewals {
@@ -38,7 +38,7 @@ final class Renewals {
     /** These sessions have a new connection at the sender. */
     private static final int MOVED = -3;
 
-    /** The kind, the sender, the view, the round, and the number of unheard servers. */
+    /** The kind, the sender, the view, the round, and the number of servers left out. */
     private static final int HEAD_BYTES = 3 * Integer.BYTES + 2 * Long.BYTES;
 
     private static final int SESSION_BYTES = Long.BYTES + Integer.BYTES;
@@ -70,37 +70,37 @@ final class Renewals {
         lastRound = clock.exactNanos(); // so that no answer to an earlier process matches
     }
 
-    /** The other servers that could expire a session. Only those that this server hears are asked. */
-    record Keepers(Set<Integer> heardIds, Set<Integer> unheardIds) {}
+    /** The other servers that could expire a session. */
+    record Keepers(Set<Integer> askedIds, Set<Integer> exitedIds) {}
 
     /**
-     * The members and these servers, or null if this server is outside the view and hears no member.
+     * The members and these servers, or null if this server is outside the view and every member has exited.
      *
      * @param ownerIds the servers that had the clients
      */
     @Nullable
     Keepers keepers(EnsembleView view, Collection<Integer> ownerIds) {
-        Set<Integer> heardIds = new TreeSet<>(ownerIds);
-        view.members().forEach(member -> heardIds.add(member.serverId()));
-        heardIds.remove(ownId);
-        Set<Integer> unheardIds = new TreeSet<>(heardIds);
-        unheardIds.removeIf(sessions::hears);
-        heardIds.removeAll(unheardIds);
+        Set<Integer> askedIds = new TreeSet<>(ownerIds);
+        view.members().forEach(member -> askedIds.add(member.serverId()));
+        askedIds.remove(ownId);
+        Set<Integer> exitedIds = new TreeSet<>(askedIds);
+        exitedIds.removeIf(id -> !sessions.hasExited(id));
+        askedIds.removeAll(exitedIds);
         boolean hasMember =
-                view.isMember() || view.members().stream().anyMatch(member -> heardIds.contains(member.serverId()));
-        return hasMember ? new Keepers(heardIds, unheardIds) : null;
+                view.isMember() || view.members().stream().anyMatch(member -> askedIds.contains(member.serverId()));
+        return hasMember ? new Keepers(askedIds, exitedIds) : null;
     }
 
     /** The listener is not called unless all answer soon. */
     void ask(EnsembleView view, Keepers keepers, List<Attach> attaches, Listener listener) {
         long now = clock.exactNanos();
         rounds.values().removeIf(round -> now - round.askedNanos() > PATIENCE_NANOS);
-        Set<Integer> serverIds = keepers.heardIds();
+        Set<Integer> serverIds = keepers.askedIds();
         if (serverIds.isEmpty()) {
             listener.renewed(new HashSet<>(attaches), now);
         } else {
             rounds.put(++lastRound, new Round(now, new HashSet<>(attaches), new TreeSet<>(serverIds), listener));
-            byte[] question = encode(QUESTION, view.viewId(), lastRound, keepers.unheardIds(), attaches);
+            byte[] question = encode(QUESTION, view.viewId(), lastRound, keepers.exitedIds(), attaches);
             serverIds.forEach(id -> order.sendSessionReport(id, question));
         }
     }
@@ -128,9 +128,9 @@ final class Renewals {
         int senderId = in.getInt();
         long viewId = in.getLong();
         long number = in.getLong();
-        Set<Integer> unheardIds = new TreeSet<>();
+        Set<Integer> exitedIds = new TreeSet<>();
         for (int count = in.getInt(); count > 0 && in.remaining() >= Integer.BYTES; count--) {
-            unheardIds.add(in.getInt());
+            exitedIds.add(in.getInt());
         }
         List<Attach> attaches = new ArrayList<>();
         while (in.remaining() >= SESSION_BYTES) {
@@ -140,12 +140,8 @@ final class Renewals {
             attaches.forEach(attach -> moved.accept(attach.sessionId()));
         } else if (kind == ANSWER) {
             onAnswer(senderId, number, attaches);
-        } else if (servesIn(viewId) && unheardIds.stream().noneMatch(sessions::hears)) {
-            List<Attach> renewed = renew(attaches);
-            if (!unheardIds.isEmpty()) {
-                sessions.reportRenewed(renewed);
-            }
-            order.sendSessionReport(senderId, encode(ANSWER, viewId, number, Set.of(), renewed));
+        } else if (servesIn(viewId) && exitedIds.stream().noneMatch(sessions::hears)) {
+            order.sendSessionReport(senderId, encode(ANSWER, viewId, number, Set.of(), renew(attaches)));
         }
         return true;
     }
@@ -167,11 +163,11 @@ final class Renewals {
         }
     }
 
-    private byte[] encode(int kind, long viewId, long number, Set<Integer> unheardIds, List<Attach> attaches) {
+    private byte[] encode(int kind, long viewId, long number, Set<Integer> exitedIds, List<Attach> attaches) {
         ByteBuffer out =
-                ByteBuffer.allocate(HEAD_BYTES + unheardIds.size() * Integer.BYTES + attaches.size() * SESSION_BYTES);
-        out.putInt(kind).putInt(ownId).putLong(viewId).putLong(number).putInt(unheardIds.size());
-        unheardIds.forEach(out::putInt);
+                ByteBuffer.allocate(HEAD_BYTES + exitedIds.size() * Integer.BYTES + attaches.size() * SESSION_BYTES);
+        out.putInt(kind).putInt(ownId).putLong(viewId).putLong(number).putInt(exitedIds.size());
+        exitedIds.forEach(out::putInt);
         attaches.forEach(attach -> out.putLong(attach.sessionId()).putInt(attach.counter()));
         return out.array();
     }

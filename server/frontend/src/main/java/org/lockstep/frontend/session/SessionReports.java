@@ -59,14 +59,6 @@ final class SessionReports {
         }
     }
 
-    /** Reports the sessions of another server's clients through the log. */
-    void submitRenewed(List<Attach> attaches) {
-        List<LocalSession> sessions = attaches.stream()
-                .map(attach -> new LocalSession(attach.sessionId(), 0, attach.counter(), 0))
-                .toList();
-        split(sessions).forEach(part -> submit(new Report(encode(part), Long.MAX_VALUE), List.of()));
-    }
-
     /** Reports a session at once, because a request waits for that. The regular report has it too. */
     void confirm(LocalSession session) {
         if (!session.confirming) {

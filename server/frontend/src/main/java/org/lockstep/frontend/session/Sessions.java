@@ -454,6 +454,10 @@ public final class Sessions implements SessionListener {
         return outages.hears(serverId);
     }
 
+    boolean hasExited(int serverId) {
+        return outages.hasExited(serverId) && !hears(serverId);
+    }
+
     /** The client of this session is alive at some server. Returns whether this server will not expire it within a timeout from now. */
     boolean renew(long sessionId, int attach) {
         LocalSession session = guarded.get(sessionId);
@@ -466,11 +470,6 @@ public final class Sessions implements SessionListener {
             touch(session, clock.nowMillis());
         }
         return true;
-    }
-
-    /** Restarts these sessions' timeouts at every server that takes part in the log later. */
-    void reportRenewed(List<Renewals.Attach> renewed) {
-        reports.submitRenewed(renewed);
     }
 
     private void heardDirectly(long sessionId, int attach) {

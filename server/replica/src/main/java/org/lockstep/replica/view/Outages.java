@@ -22,6 +22,11 @@ public interface Outages {
         return true;
     }
 
+    /** Whether that server's process was seen to exit. A proxy that fails can look the same. */
+    default boolean hasExited(int serverId) {
+        return false;
+    }
+
     /** Whether committed writes have had to wait long for reads of this server's state since then. */
     default boolean wasCold(long sinceNanos) {
         return false;

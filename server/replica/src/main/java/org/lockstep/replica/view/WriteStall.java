@@ -181,6 +181,11 @@ public final class WriteStall implements Outages {
         return current.core().standing().contacts().heard().contains(serverId);
     }
 
+    @Override
+    public boolean hasExited(int serverId) {
+        return current.core().hasExited(serverId);
+    }
+
     /** Whether that member announces that no write can commit. */
     public boolean isReportedBy(int serverId) {
         return reportedBy(serverId) != null;

@@ -52,8 +52,8 @@ public final class ReportFiles {
             for (String section :
                     Stream.concat(Stream.of(RUN), page.topics().stream()).toList()) {
                 if (!section(section).matcher(text).find()) {
-                    throw new UsageException("--report " + directory + ": " + name + " needs the line "
-                            + start(section) + ", followed by " + END);
+                    throw new UsageException("--report " + directory + ": " + name + " needs the line " + start(section)
+                            + ", followed by " + END);
                 }
             }
         }

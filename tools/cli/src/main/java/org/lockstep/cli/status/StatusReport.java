@@ -162,7 +162,8 @@ public final class StatusReport {
         }
         lines.addAll(missingFiles());
         sessionSecretProblems().forEach(problem -> lines.add(SessionSecretText.warning(problem)));
-        distinct("Feature level").forEach(level -> lines.add("Feature level " + level + ": see docs/reference/releases.md."));
+        distinct("Feature level")
+                .forEach(level -> lines.add("Feature level " + level + ": see docs/reference/releases.md."));
         distinct("Settings differ").forEach(text -> lines.add("Settings differ: " + text + "."));
         standbys().forEach((id, reason) -> lines.add("Server " + id + " is on standby: " + describe(reason) + "."));
         for (ServerStatus server : servers) {
