@@ -71,7 +71,7 @@ class UnequalDisksTest {
         A_NAMED_ZNODE_IS_NEVER_FREED(
                 Scenario.NEEDED_AFTER_SHORT_LIVED_ZNODES,
                 "no write completes",
-                edit(BASE_SIZE, "size == null ? 0 : size", "0")),
+                edit(BASE_SIZE, "znode == null ? 0 : znode.bytes()", "0")),
         EPHEMERALS_TAKE_NO_SPACE(
                 Scenario.NEEDED_AFTER_A_SESSIONS_END,
                 EXITS,

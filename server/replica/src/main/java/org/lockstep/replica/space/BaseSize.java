@@ -1,7 +1,6 @@
 package org.lockstep.replica.space;
 
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.CRC32C;
@@ -20,16 +19,17 @@ import org.lockstep.wire.WriteOperation;
 /**
  * Adds up the parts of a view's base as they arrive, and estimates the most that its znodes take at any one time.
  *
- * <p>The log has requests, not their results. Where that leaves a doubt, the estimate is the lower one, because a
- * server that refuses a base which fits keeps the ensemble down.
+ * <p>The log has requests, not their results, so the estimate can err either way. storage.md lists when it does.
  */
 @NullMarked
 final class BaseSize {
-    private static final int PATHS_MAX = 20_000;
+    private static final int PATHS_MAX = 50_000;
     private static final int DELETES_MAX = 100_000;
     private static final int BUCKETS = 1 << 12;
     /** The base is divided into periods that each write this much. */
     private static final int PERIOD_BYTES = 1 << 20;
+
+    private record Znode(int bytes, int parentBucket) {}
 
     private record Delete(int period, long freedBytes) {}
 
@@ -38,8 +38,8 @@ final class BaseSize {
     private final JuteReader body = new JuteReader();
     private final WriteRecord write = new WriteRecord();
     private final CRC32C crc = new CRC32C();
-    /** The largest size that each znode has had so far, by a hash of its path. */
-    private final Map<Integer, Integer> sizes = new HashMap<>();
+    /** The latest znodes with their largest size so far, oldest first, by a hash of their path. */
+    private final Map<Integer, Znode> named = new LinkedHashMap<>();
     /** The znodes whose names are unknown or too many, by a hash of their parent. A delete frees an average one. */
     private final long[] unnamedBytes = new long[BUCKETS];
 
@@ -77,6 +77,9 @@ final class BaseSize {
                 if (WriteOperation.of(command.opcode) != null) {
                     write.read(command.opcode, body);
                     countWrite();
+                } else if (command.opcode == OpCode.REAP_NODE) {
+                    write.read(OpCode.DELETE, body); // both begin with the path
+                    delete();
                 } else if (command.opcode == OpCode.CLOSE_SESSION || command.opcode == OpCode.EXPIRE_SESSION) {
                     free(ephemeralBytes[sessionBucket()]);
                     ephemeralBytes[sessionBucket()] = 0;
@@ -93,7 +96,7 @@ final class BaseSize {
     private void countWrite() {
         switch (write.operation().effect()) {
             case CREATE -> create();
-            case SET_DATA -> store(true);
+            case SET_DATA -> set();
             case DELETE -> delete();
             case DELETE_SUBTREE -> liveBytes = 0; // it may remove all of them
             default -> {}
@@ -102,31 +105,47 @@ final class BaseSize {
 
     private void create() {
         long bytesBefore = liveBytes;
+        deletes.remove(hash(write.pathLength()));
         store(!CreateFlags.isSequential(write.flags()));
         if (CreateFlags.isEphemeral(write.flags())) {
             ephemeralBytes[sessionBucket()] += liveBytes - bytesBefore;
         }
     }
 
+    /** After a delete, either this fails or the delete has. The last delete accounts for that znode. */
+    private void set() {
+        if (!deletes.containsKey(hash(write.pathLength()))) {
+            store(true);
+        }
+    }
+
     private void store(boolean hasName) {
         int size = Math.max(0, write.pathLength()) + Math.max(0, write.dataLength());
-        int key = hash(write.pathLength());
-        deletes.remove(key);
-        if (hasName && (sizes.size() < PATHS_MAX || sizes.containsKey(key))) {
-            int earlier = sizes.getOrDefault(key, 0);
-            sizes.put(key, Math.max(size, earlier));
-            liveBytes += Math.max(0, size - earlier);
+        int earlierBytes = 0;
+        if (hasName) {
+            int key = hash(write.pathLength());
+            Znode earlier = named.remove(key);
+            earlierBytes = earlier == null ? 0 : earlier.bytes();
+            named.put(key, new Znode(Math.max(size, earlierBytes), parentBucket()));
         } else {
-            int parent = parentBucket();
-            unnamedBytes[parent] += size;
-            unnamedCounts[parent]++;
-            liveBytes += size;
+            addUnnamed(new Znode(size, parentBucket()));
         }
+        if (named.size() > PATHS_MAX) {
+            var oldest = named.values().iterator();
+            addUnnamed(oldest.next());
+            oldest.remove();
+        }
+        liveBytes += Math.max(0, size - earlierBytes);
         writtenBytes += size;
         if (period() >= periodPeakBytes.length) {
             periodPeakBytes = Arrays.copyOf(periodPeakBytes, 2 * period());
         }
         raisePeak(period(), liveBytes);
+    }
+
+    private void addUnnamed(Znode znode) {
+        unnamedBytes[znode.parentBucket()] += znode.bytes();
+        unnamedCounts[znode.parentBucket()]++;
     }
 
     private int period() {
@@ -154,8 +173,8 @@ final class BaseSize {
 
     /** Returns the bytes freed. A sequential znode that was set later counts both by its name and by its parent. */
     private long remove(int key) {
-        Integer size = sizes.remove(key);
-        long freedBytes = size == null ? 0 : size;
+        Znode znode = named.remove(key);
+        long freedBytes = znode == null ? 0 : znode.bytes();
         int parent = parentBucket();
         if (unnamedCounts[parent] > 0) {
             long averageBytes = unnamedBytes[parent] / unnamedCounts[parent]--;

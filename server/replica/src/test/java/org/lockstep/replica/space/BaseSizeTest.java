@@ -59,10 +59,31 @@ class BaseSizeTest {
         assertPeak(1);
 
         for (int i = 0; i < COUNT; i++) {
+            set("/queue/item" + i, 4);
             delete("/queue/item" + i);
             delete("/named/" + i);
         }
         assertPeak(2 * COUNT);
+    }
+
+    @Test
+    void expiredZnodesAreFreed() {
+        for (int i = 0; i < COUNT; i++) {
+            create("/cache/" + i, PERSISTENT);
+            add(OpCode.REAP_NODE, new JuteWriter().writeString("/cache/" + i).writeLong(i));
+        }
+        assertPeak(1);
+    }
+
+    @Test
+    void overwritesAreNoGrowthBesideManyOtherZnodes() {
+        for (int i = 0; i < 60_000; i++) {
+            set("/" + i, 0);
+        }
+        for (int i = 0; i < COUNT; i++) {
+            set("/hot", ZNODE_BYTES);
+        }
+        assertPeak(1);
     }
 
     @Test
@@ -98,6 +119,11 @@ class BaseSizeTest {
     private void create(String path, int flags) {
         JuteWriter request = new JuteWriter().writeString(path).writeBuffer(new byte[ZNODE_BYTES]);
         add(OpCode.CREATE, request.writeAcls(List.of()).writeInt(flags));
+    }
+
+    private void set(String path, int bytes) {
+        JuteWriter request = new JuteWriter().writeString(path).writeBuffer(new byte[bytes]);
+        add(OpCode.SET_DATA, request.writeInt(-1));
     }
 
     private void delete(String path) {
