@@ -26,8 +26,8 @@ import org.lockstep.state.sessions.SessionOwner;
  */
 final class SessionLifetimes {
     static final long SAMPLE_NANOS = 50 * MILLI;
-    /** Ticks, reports from outside the view, and the writes of an expiry. */
-    private static final long SLACK_NANOS = 2 * SECOND;
+    /** A tick of 2 s, the search for due sessions, and the writes of an expiry. */
+    private static final long SLACK_NANOS = 2300 * MILLI;
 
     private static final long RECONNECT_NANOS = 10 * SECOND;
 
@@ -54,6 +54,16 @@ final class SessionLifetimes {
     /** A ping or a request was answered. A handshake or a partial restore of watches does not count. */
     void served(long sessionId) {
         sessions.put(sessionId, new Unserved());
+    }
+
+    /**
+     * A request has arrived from a client that reads nothing. While it waits, the server sends unseen ping replies
+     * for up to a timeout, and each of them renews the session.
+     */
+    void servedUnseen(long sessionId, int timeoutMillis) {
+        Unserved session = new Unserved();
+        session.forgivenNanos = timeoutMillis * MILLI;
+        sessions.put(sessionId, session);
     }
 
     /** To be called every {@link #SAMPLE_NANOS}. */
@@ -84,7 +94,7 @@ final class SessionLifetimes {
     private static void noteOutage(Unserved session) {
         session.hadOutage = true;
         if (session.nanos <= session.timeoutNanos / 2 + SLACK_NANOS) {
-            session.forgivenNanos = session.nanos;
+            session.forgivenNanos = Math.max(session.forgivenNanos, session.nanos);
         }
     }
 
