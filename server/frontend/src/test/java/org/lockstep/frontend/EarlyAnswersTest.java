@@ -55,7 +55,11 @@ class EarlyAnswersTest {
         client.ask(OpCode.AUTH, credentials());
         rig.advance(RawClient.TIMEOUT_MILLIS / 3);
         client.ask(OpCode.PING, new JuteWriter());
-        rig.advance(RawClient.TIMEOUT_MILLIS);
+        // The sockets are real, so the rig's clock must not outrun them.
+        for (int tick = 0; tick < 20 && !client.hasInput(); tick++) {
+            Thread.sleep(20L * tick);
+            rig.advance(RawClient.TIMEOUT_MILLIS / 10);
+        }
         assertTrue(client.hasInput());
         assertEquals(Connection.PING_XID, client.answer().xid());
     }

@@ -162,7 +162,12 @@ final class LastingFaults {
                     ? Math.min(timeouts.failureNanos(), 5 * neededFsyncNanos)
                     : timeouts.lag().timeoutNanos();
             // A member that is installing a view gets the slow timeout.
-            noticeNanos += timeouts.lag().isEnabled() && !hitsViewChange ? 4 * lagNanos : timeouts.slowNanos();
+            // So do two hung disks under a non-durable policy. One member may not hold up the next slot yet, and does
+            // not report the other, whose disk is no slower than its own. Rule D3 then leaves that one to H4.
+            boolean excuseEachOther = voters > 3 && simulation.config().policy().isLazy();
+            boolean isLag = timeouts.lag().isEnabled() && !hitsViewChange;
+            long lagLimitNanos = excuseEachOther ? Math.max(4 * lagNanos, timeouts.slowNanos()) : 4 * lagNanos;
+            noticeNanos += isLag ? lagLimitNanos : timeouts.slowNanos();
         }
         return noticeNanos + FSYNCS_PER_GAP * neededFsyncNanos + ROUND_TRIPS_PER_GAP * roundTripNanos;
     }
