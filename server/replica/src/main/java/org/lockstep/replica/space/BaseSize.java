@@ -114,13 +114,18 @@ final class BaseSize {
 
     /** After a delete, either this fails or the delete has. The last delete accounts for that znode. */
     private void set() {
-        if (!deletes.containsKey(hash(write.pathLength()))) {
+        int key = hash(write.pathLength());
+        Delete earlier = deletes.get(key);
+        if (earlier == null) {
             store(true);
+        } else {
+            deletes.put(key, new Delete(earlier.period(), Math.max(earlier.freedBytes(), size())));
+            written(size());
         }
     }
 
     private void store(boolean hasName) {
-        int size = Math.max(0, write.pathLength()) + Math.max(0, write.dataLength());
+        int size = size();
         int earlierBytes = 0;
         if (hasName) {
             int key = hash(write.pathLength());
@@ -136,6 +141,14 @@ final class BaseSize {
             oldest.remove();
         }
         liveBytes += Math.max(0, size - earlierBytes);
+        written(size);
+    }
+
+    private int size() {
+        return Math.max(0, write.pathLength()) + Math.max(0, write.dataLength());
+    }
+
+    private void written(int size) {
         writtenBytes += size;
         if (period() >= periodPeakBytes.length) {
             periodPeakBytes = Arrays.copyOf(periodPeakBytes, 2 * period());

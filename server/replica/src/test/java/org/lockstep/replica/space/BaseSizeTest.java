@@ -67,6 +67,21 @@ class BaseSizeTest {
     }
 
     @Test
+    void aZnodeCanGrowAfterAFailedDelete() {
+        for (int i = 0; i < COUNT; i++) {
+            set("/job" + i, 0);
+            delete("/job" + i);
+            set("/job" + i, ZNODE_BYTES);
+        }
+        assertPeak(0);
+
+        for (int i = 0; i < COUNT; i++) {
+            delete("/job" + i);
+        }
+        assertPeak(COUNT);
+    }
+
+    @Test
     void expiredZnodesAreFreed() {
         for (int i = 0; i < COUNT; i++) {
             create("/cache/" + i, PERSISTENT);
