@@ -130,7 +130,7 @@ class OrderlyStopTest {
         long forgottenViewId = outage.node(1).view().viewId();
         outage.node(3).setFsyncNanos(300 * MILLI);
         outage.node(3).start();
-        outage.runUntil(() -> outage.node(3).disk().state().position().viewId() == forgottenViewId);
+        outage.runUntil(() -> outage.node(3).disk().state().checkpointedSlots().viewId() == forgottenViewId);
         outage.node(2).kill(false);
         outage.node(3).kill(false);
         outage.node(3).setFsyncNanos(MILLI);
