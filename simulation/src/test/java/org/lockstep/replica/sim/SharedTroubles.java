@@ -66,6 +66,10 @@ final class SharedTroubles {
         MOVE_INTO_A_PARTITION,
         /** The same, but its last server is only silent, and nobody hears it until then. */
         MOVE_BETWEEN_PARTITIONS,
+        /** The same, but the next server has seen an earlier process of that observer exit. */
+        MOVE_FROM_A_RESTARTED_OBSERVER,
+        /** Its clients cannot be answered early, but those of other servers can. */
+        MOVE_BESIDE_A_SILENT_OBSERVER,
         /** The clients of a server that stays cut off must move in time. */
         LASTING_PARTITION
     }
@@ -188,6 +192,8 @@ final class SharedTroubles {
             case MOVE_INTO_A_PARTITION -> moveIntoPartition(victim, next -> failProxy(victim, next));
             case MOVE_BETWEEN_PARTITIONS ->
                 moveIntoPartition(victim, next -> simulation.network().isolate(victim.serverId()));
+            case MOVE_FROM_A_RESTARTED_OBSERVER -> moveFromRestartedObserver(machines.get(3));
+            case MOVE_BESIDE_A_SILENT_OBSERVER -> slowDisks(5 * SECOND, this::moveBesideSilentObserver);
             case LASTING_PARTITION -> partition(victim);
         }
     }
@@ -443,6 +449,30 @@ final class SharedTroubles {
             holder.leave();
             simulation.network().heal();
         });
+    }
+
+    private void moveFromRestartedObserver(Machine observer) {
+        crash(observer);
+        pass(SECOND);
+        cutLink(observer, 1);
+        observer.start();
+        pass(5 * SECOND);
+        moveIntoPartition(observer, next -> simulation.network().isolate(observer.serverId()));
+    }
+
+    private void moveBesideSilentObserver() {
+        pass(6 * SECOND);
+        simulation.network().isolate(4);
+        pass(1500 * MILLI);
+        List<SteadyClient> moving =
+                clients.stream().filter(client -> client.serverId() >= 3).toList();
+        List<SteadyClient> ofVoter =
+                moving.stream().filter(client -> client.serverId() == 3).toList();
+        excused.addAll(moving);
+        moving.forEach(client -> client.moveTo(1));
+        pass(2 * SECOND);
+        require(ofVoter.stream().allMatch(SteadyClient::isConnected), "a client cannot reconnect%n%s", simulation);
+        simulation.network().heal();
     }
 
     private void failProxy(Machine machine, int otherId) {

@@ -49,7 +49,7 @@ class SharedTroublesTest {
         OBSERVER_WAITS_FOR_A_DEAD_MEMBER(
                 Scenario.CRASH_BESIDE_AN_OBSERVER,
                 DISCONNECTED,
-                edit("frontend/session/Renewals", "askedIds.removeAll(exitedIds);", "")),
+                edit("frontend/session/Renewals", "sessions.hasExited(process)", "false")),
         OBSERVER_GIVES_UP_ON_IDLE_CLIENTS(
                 Scenario.BLIP_OF_AN_OBSERVER,
                 DISCONNECTED,
@@ -89,11 +89,25 @@ class SharedTroublesTest {
         LEAVES_OUT_A_SILENT_SERVER(
                 Scenario.MOVE_BETWEEN_PARTITIONS,
                 "is answered",
-                edit("frontend/session/Sessions", "outages.hasExited(serverId) && ", "")),
+                edit(
+                        "frontend/session/Sessions",
+                        "outages.hasExited(process.serverId(), process.incarnation())",
+                        "true")),
         RENEWS_BESIDE_A_SERVER_THAT_SEEMED_TO_EXIT(
                 Scenario.MOVE_INTO_A_PARTITION,
                 "is answered",
                 edit("frontend/session/Renewals", "keepers.exitedIds(), attaches", "Set.of(), attaches")),
+        AN_EARLIER_PROCESS_COUNTS_AS_EXITED(
+                Scenario.MOVE_FROM_A_RESTARTED_OBSERVER,
+                "is answered",
+                List.of(PlantedBug.edit("context/Peers", " && peer.member.incarnation() == incarnation", ""))),
+        ALL_CLIENTS_WAIT_FOR_A_SILENT_SERVER(
+                Scenario.MOVE_BESIDE_A_SILENT_OBSERVER,
+                "cannot reconnect",
+                edit(
+                        "frontend/session/EarlyAnswers",
+                        "List.of(owner)",
+                        "waiting.keySet().stream().map(order.state()::sessionOwner).toList()")),
         HANDSHAKE_WAITS_FOR_THE_DISK(
                 Scenario.RECONNECTION_ON_SLOW_DISKS,
                 "cannot reconnect",

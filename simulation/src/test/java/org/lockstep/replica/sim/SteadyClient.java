@@ -82,6 +82,12 @@ final class SteadyClient {
         }
     }
 
+    /** The same, but it tries that server. */
+    void moveTo(int nextId) {
+        hangUp();
+        serverId = nextId;
+    }
+
     /** The same, but it reaches no server for this long. */
     void stayAway(long nanos) {
         hangUp();

@@ -365,10 +365,10 @@ public final class Peers {
         }
     }
 
-    /** Whether the last process that was heard from this server has probably exited. */
-    public boolean hasExited(int serverId) {
+    /** Whether this incarnation is the last that was heard from its server, and has probably exited. */
+    public boolean hasExited(int serverId, long incarnation) {
         Peer peer = of(serverId);
-        return peer != null && peer.hasExited;
+        return peer != null && peer.hasExited && peer.member.incarnation() == incarnation;
     }
 
     /** The lowest {@link Message.CommitLimit} of the live members; 0 if none has sent one. */

@@ -70,9 +70,9 @@ public final class EnsembleMember {
         return lifecycle.status();
     }
 
-    /** Whether the last process that was heard from that server has probably exited. */
-    public boolean hasExited(int serverId) {
-        return context.peers.hasExited(serverId);
+    /** Whether this incarnation is the last that was heard from its server, and has probably exited. */
+    public boolean hasExited(int serverId, long incarnation) {
+        return context.peers.hasExited(serverId, incarnation);
     }
 
     /** What this process knows of the others. It is computed for each call. */

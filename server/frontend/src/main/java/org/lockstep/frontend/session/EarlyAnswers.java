@@ -2,6 +2,7 @@ package org.lockstep.frontend.session;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.lockstep.frontend.session.Renewals.Attach;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.view.EnsembleView;
 import org.lockstep.state.machine.StateMachine;
+import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.wire.door.Refusal;
 
 /**
@@ -150,14 +152,18 @@ final class EarlyAnswers {
                 .filter(handshake -> handshake.timeoutMillis <= state.sessionTimeoutMillis(handshake.sessionId))
                 .limit(Renewals.MAX_SESSIONS)
                 .toList();
-        if (asked.isEmpty()) {
-            return;
+        // A silent server must hold up only its own clients.
+        Map<SessionOwner, List<Handshake>> byOwner = new LinkedHashMap<>();
+        for (Handshake handshake : asked) {
+            byOwner.computeIfAbsent(state.sessionOwner(handshake.sessionId), owner -> new ArrayList<>())
+                    .add(handshake);
         }
-        List<Integer> ownerIds = asked.stream()
-                .map(handshake -> state.sessionOwner(handshake.sessionId).serverId())
-                .toList();
+        byOwner.forEach((owner, handshakes) -> ask(view, owner, handshakes, now));
+    }
+
+    private void ask(EnsembleView view, SessionOwner owner, List<Handshake> asked, long now) {
         Renewals renewals = sessions.renewals();
-        Renewals.Keepers keepers = renewals.keepers(view, ownerIds);
+        Renewals.Keepers keepers = renewals.keepers(view, List.of(owner));
         if (keepers == null) {
             return;
         }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.view.EnsembleView;
+import org.lockstep.state.sessions.SessionOwner;
 
 /**
  * Asks other servers directly to restart the timeouts of sessions. It takes the place of a commit while those are slow.
@@ -76,16 +77,19 @@ final class Renewals {
     /**
      * The members and these servers, or null if this server is outside the view and every member has exited.
      *
-     * @param ownerIds the servers that had the clients
+     * @param owners the processes that had the clients
      */
     @Nullable
-    Keepers keepers(EnsembleView view, Collection<Integer> ownerIds) {
-        Set<Integer> askedIds = new TreeSet<>(ownerIds);
-        view.members().forEach(member -> askedIds.add(member.serverId()));
-        askedIds.remove(ownId);
-        Set<Integer> exitedIds = new TreeSet<>(askedIds);
-        exitedIds.removeIf(id -> !sessions.hasExited(id));
-        askedIds.removeAll(exitedIds);
+    Keepers keepers(EnsembleView view, Collection<SessionOwner> owners) {
+        List<SessionOwner> processes = new ArrayList<>(owners);
+        view.members().forEach(member -> processes.add(new SessionOwner(member.serverId(), member.incarnation())));
+        Set<Integer> askedIds = new TreeSet<>();
+        Set<Integer> exitedIds = new TreeSet<>();
+        for (SessionOwner process : processes) {
+            if (process.serverId() != ownId) {
+                (sessions.hasExited(process) ? exitedIds : askedIds).add(process.serverId());
+            }
+        }
         boolean hasMember =
                 view.isMember() || view.members().stream().anyMatch(member -> askedIds.contains(member.serverId()));
         return hasMember ? new Keepers(askedIds, exitedIds) : null;

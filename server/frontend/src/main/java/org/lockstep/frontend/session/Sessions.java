@@ -454,8 +454,8 @@ public final class Sessions implements SessionListener {
         return outages.hears(serverId);
     }
 
-    boolean hasExited(int serverId) {
-        return outages.hasExited(serverId) && !hears(serverId);
+    boolean hasExited(SessionOwner process) {
+        return outages.hasExited(process.serverId(), process.incarnation()) && !hears(process.serverId());
     }
 
     /** The client of this session is alive at some server. Returns whether this server will not expire it within a timeout from now. */

@@ -22,8 +22,8 @@ public interface Outages {
         return true;
     }
 
-    /** Whether that server's process was seen to exit. A proxy that fails can look the same. */
-    default boolean hasExited(int serverId) {
+    /** Whether that incarnation was seen to exit. A proxy that fails can look the same. */
+    default boolean hasExited(int serverId, long incarnation) {
         return false;
     }
 

@@ -182,8 +182,8 @@ public final class WriteStall implements Outages {
     }
 
     @Override
-    public boolean hasExited(int serverId) {
-        return current.core().hasExited(serverId);
+    public boolean hasExited(int serverId, long incarnation) {
+        return current.core().hasExited(serverId, incarnation);
     }
 
     /** Whether that member announces that no write can commit. */
