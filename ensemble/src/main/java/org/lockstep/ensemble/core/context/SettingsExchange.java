@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.ServerSettings.Activation;
@@ -114,6 +115,16 @@ public final class SettingsExchange {
             return null;
         }
         return (complete || current == null ? wanted : wanted.stricter(current)).withFeatureLevel(level);
+    }
+
+    /** These settings, or stricter ones if that future member wanted them before it fell silent. */
+    public @Nullable SharedSettings heeding(MemberId member, @Nullable SharedSettings settings) {
+        Peers.Peer peer = context.peers.of(member.serverId());
+        ServerSettings silent =
+                peer != null && member.equals(peer.member) && !context.peers.hears(member) ? peer.settings : null;
+        return settings == null || silent == null
+                ? settings
+                : settings.stricter(silent.wanted()).withFeatureLevel(settings.featureLevel());
     }
 
     /** Turning them off disconnects their clients everywhere, so small heaps do that only if writes depend on them. */

@@ -335,7 +335,8 @@ public final class ViewChoice {
             joiners.add(0, base.source());
         }
         List<Integer> voterIds = context.electorate.voterIds();
-        SharedSettings settings = context.settings.next(previous, voterIds, base.loss() == Lineage.Loss.RESTORE);
+        SharedSettings settings = context.settings.heeding(base.source(),
+                context.settings.next(previous, voterIds, base.loss() == Lineage.Loss.RESTORE));
         if (context.clones.isClone(context.self)) {
             return waitBecause("server " + context.self.serverId() + " " + context.clones.problem(context.self));
         }
