@@ -24,7 +24,7 @@ class SilentSourceTest {
     @Tag("planted")
     @Test
     void theSimulatorFindsSettingsThatAreForgotten() {
-        SourceEdit bug = PlantedBug.edit("context/SettingsExchange", "settings.stricter(silent.wanted())", "settings");
+        SourceEdit bug = PlantedBug.edit("context/SettingsExchange", "settings.stricter(wanted)", "settings");
         new PlantedCore(List.of(bug)).assertFinds("is configured for", SEEDS, SilentSourceTest::run);
     }
 

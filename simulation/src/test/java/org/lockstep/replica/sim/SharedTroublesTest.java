@@ -107,7 +107,7 @@ class SharedTroublesTest {
                 edit(
                         "frontend/session/EarlyAnswers",
                         "List.of(owner)",
-                        "waiting.keySet().stream().map(order.state()::sessionOwner).toList()")),
+                        "waiting.keySet().stream().map(state::sessionOwner).toList()")),
         HANDSHAKE_WAITS_FOR_THE_DISK(
                 Scenario.RECONNECTION_ON_SLOW_DISKS,
                 "cannot reconnect",

@@ -122,9 +122,14 @@ public final class SettingsExchange {
         Peers.Peer peer = context.peers.of(member.serverId());
         ServerSettings silent =
                 peer != null && member.equals(peer.member) && !context.peers.hears(member) ? peer.settings : null;
-        return settings == null || silent == null
-                ? settings
-                : settings.stricter(silent.wanted()).withFeatureLevel(settings.featureLevel());
+        if (settings == null || silent == null) {
+            return settings;
+        }
+        SharedSettings wanted = silent.wanted();
+        if (silent.lacksHeapForKeeper()) {
+            wanted = wanted.withLevel3Settings(wanted.journalBytes(), true); // see keepsKeeperExtensions
+        }
+        return settings.stricter(wanted).withFeatureLevel(settings.featureLevel());
     }
 
     /** Turning them off disconnects their clients everywhere, so small heaps do that only if writes depend on them. */

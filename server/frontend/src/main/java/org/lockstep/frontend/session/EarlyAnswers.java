@@ -3,6 +3,7 @@ package org.lockstep.frontend.session;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -152,21 +153,22 @@ final class EarlyAnswers {
                 .filter(handshake -> handshake.timeoutMillis <= state.sessionTimeoutMillis(handshake.sessionId))
                 .limit(Renewals.MAX_SESSIONS)
                 .toList();
-        // A silent server must hold up only its own clients.
-        Map<SessionOwner, List<Handshake>> byOwner = new LinkedHashMap<>();
+        // A silent server must hold up only its own clients. The others share a question, because notes are limited.
+        Map<SessionOwner, Renewals.Keepers> ofOwner = new HashMap<>();
+        Map<Renewals.Keepers, List<Handshake>> groups = new LinkedHashMap<>();
         for (Handshake handshake : asked) {
-            byOwner.computeIfAbsent(state.sessionOwner(handshake.sessionId), owner -> new ArrayList<>())
-                    .add(handshake);
+            Renewals.Keepers keepers = ofOwner.computeIfAbsent(
+                    state.sessionOwner(handshake.sessionId),
+                    owner -> sessions.renewals().keepers(view, List.of(owner)));
+            if (keepers != null) {
+                groups.computeIfAbsent(keepers, unused -> new ArrayList<>()).add(handshake);
+            }
         }
-        byOwner.forEach((owner, handshakes) -> ask(view, owner, handshakes, now));
+        groups.forEach((keepers, handshakes) -> ask(view, keepers, handshakes, now));
     }
 
-    private void ask(EnsembleView view, SessionOwner owner, List<Handshake> asked, long now) {
+    private void ask(EnsembleView view, Renewals.Keepers keepers, List<Handshake> asked, long now) {
         Renewals renewals = sessions.renewals();
-        Renewals.Keepers keepers = renewals.keepers(view, List.of(owner));
-        if (keepers == null) {
-            return;
-        }
         askedNanos = now;
         List<Handshake> fresh =
                 asked.stream().filter(handshake -> !handshake.isAnnounced).toList();

@@ -86,7 +86,7 @@ final class Renewals {
         Set<Integer> askedIds = new TreeSet<>();
         Set<Integer> exitedIds = new TreeSet<>();
         for (SessionOwner process : processes) {
-            if (process.serverId() != ownId) {
+            if (process.serverId() != ownId && !process.equals(SessionOwner.NOBODY)) {
                 (sessions.hasExited(process) ? exitedIds : askedIds).add(process.serverId());
             }
         }
