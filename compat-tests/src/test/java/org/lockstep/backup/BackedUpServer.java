@@ -112,6 +112,18 @@ final class BackedUpServer implements AutoCloseable {
         });
     }
 
+    /** Just after a rotation, the older backup has not yet reached the start of the newer one. */
+    void awaitNoGap() throws Exception {
+        List<Path> states = states();
+        for (int i = 1; i < states.size(); i++) {
+            Path older = states.get(i - 1);
+            long zxid = BackupFiles.zxidOf(states.get(i));
+            Await.until(
+                    older + " reaches the next backup",
+                    () -> BackupExtent.read(older).last().zxid() >= zxid);
+        }
+    }
+
     /** Restores from the directory, and returns the output. */
     String restore(int exitCode, String... arguments) throws Exception {
         ScriptRunner.Run run = lockstep.run(

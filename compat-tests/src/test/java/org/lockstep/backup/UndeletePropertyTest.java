@@ -42,6 +42,7 @@ class UndeletePropertyTest {
                 accidents.get(i).run();
             }
             site.awaitBackedUp();
+            site.awaitNoGap();
             site.killBackup();
             site.startBackup("24h", 1000);
             int unasked = 0;
