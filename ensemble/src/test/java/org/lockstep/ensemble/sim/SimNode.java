@@ -106,6 +106,10 @@ final class SimNode {
         return core == null ? null : core.status().view();
     }
 
+    long pauseMillisBefore(long viewId) {
+        return core.pauses().millisBefore(viewId);
+    }
+
     /** Whether it serves clients, as a member or as an observer. */
     boolean serves() {
         return core != null && core.status().serves();

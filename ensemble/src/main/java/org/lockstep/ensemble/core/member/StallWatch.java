@@ -92,9 +92,9 @@ final class StallWatch {
         if (active.sequencer().delivered() != delivered) {
             pauses.resumed(context.now, limitNanos);
         } else {
-            boolean isSlotWaiting = active.sequencer().firstPendingOrder() != Order.NONE;
-            pauses.noDelivery(
-                    context.now, silenceNanos == Long.MAX_VALUE ? 0 : silenceNanos, isSlotWaiting, limitNanos);
+            boolean isStarting = silenceNanos == Long.MAX_VALUE;
+            boolean isBlocked = isStarting || active.sequencer().firstPendingOrder() != Order.NONE;
+            pauses.noDelivery(context.now, isStarting ? 0 : silenceNanos, isBlocked, limitNanos);
         }
     }
 

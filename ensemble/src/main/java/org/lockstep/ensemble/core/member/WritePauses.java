@@ -29,11 +29,12 @@ public final class WritePauses {
      * rare that healthy members often seem silent for half of {@code limitNanos}.
      *
      * @param silenceNanos the longest of any member
+     * @param isBlocked whether a slot is waiting, or a member has not begun the view
      */
-    void noDelivery(long nowNanos, long silenceNanos, boolean isSlotWaiting, long limitNanos) {
+    void noDelivery(long nowNanos, long silenceNanos, boolean isBlocked, long limitNanos) {
         if (silenceNanos > limitNanos) {
             paused(nowNanos - silenceNanos);
-        } else if (isSlotWaiting) {
+        } else if (isBlocked) {
             paused(nowNanos);
         } else {
             resumed(nowNanos, limitNanos);
