@@ -372,7 +372,13 @@ final class Simulation {
     boolean canDoWithout(int serverId) {
         Roster newest = config.changesVoters() ? SimRoster.at(checker.order()).newest() : null;
         return checker.lastDecided() != null && hasMajorityWithout(serverId, voterIds())
-                && (newest == null || hasMajorityWithout(serverId, newest.voterIds()));
+                && (newest == null || hasMajorityWithout(serverId, newest.voterIds()) && areVotersKnownWithout(serverId));
+    }
+
+    /** Until a remaining voter has learned of a change, the former voters are needed to tell it. */
+    private boolean areVotersKnownWithout(int serverId) {
+        return voterIds().stream().filter(other -> other != serverId).map(other -> nodes[other].disk().recover().decided())
+                .anyMatch(known -> known != null && known.voters().equals(checker.lastDecided().voters()));
     }
 
     /** Whether the first servers, and all voters that have caught up since, have their disks. */
