@@ -41,10 +41,12 @@ public final class LogFit {
         if (found.damaged() || isEmpty) {
             return found;
         }
-        if (log.reachesBackTo(applied) && !lacksSlotsOf(state, found)) {
+        boolean copyFits = hasFollowed(log, applied);
+        // A staged base begins where the state stood at that time, so it does not continue a state that was lost since.
+        boolean fitsStaged = copyFits || found.staged().isEmpty();
+        if (log.reachesBackTo(applied) && !lacksSlotsOf(state, found) && fitsStaged) {
             return lazy && isBeyondMark(applied, found) ? upToState(log, applied, found) : found;
         }
-        boolean copyFits = hasFollowed(log, applied);
         boolean isOlder = !copyFits && found.installed() != null && applied.viewId() > found.installed().viewId();
         if (copyFits && lacksSlotsOf(state, found)) {
             return found.withCopiedState(lazy);
