@@ -42,6 +42,11 @@ public record Recovered(ViewRecord installed, MemberId installedAs, Trim last, K
         return new Recovered(installed, installedAs, last, kept, damaged, order, acceptor, staged, applied, closedAt);
     }
 
+    /** The same with nothing staged. */
+    public Recovered withoutStaged() {
+        return new Recovered(installed, installedAs, last, kept, damaged, flushedMark, acceptor, List.of(), applied, closedAt);
+    }
+
     /**
      * The same, given the mark of an orderly stop in the installed view, or null for none. A log that reaches the mark has everything
      * that its writer appended, whatever has happened to the machine since. A shorter one has lost data.

@@ -17,7 +17,7 @@ class LostStateOfJoinerTest {
                 LostStateOfJoiner.class,
                 Scenario.DURABLE,
                 "was not staged",
-                edit("replica/catchup/LogFit", " && fitsStaged", "")));
+                edit("replica/catchup/LogFit", "copyFits ? found : found.withoutStaged()", "found")));
 
         private final ScriptedFault planted;
 

@@ -42,10 +42,10 @@ public final class LogFit {
             return found;
         }
         boolean copyFits = hasFollowed(log, applied);
-        // A staged base begins where the state stood at that time, so it does not continue a state that was lost since.
-        boolean fitsStaged = copyFits || found.staged().isEmpty();
-        if (log.reachesBackTo(applied) && !lacksSlotsOf(state, found) && fitsStaged) {
-            return lazy && isBeyondMark(applied, found) ? upToState(log, applied, found) : found;
+        if (log.reachesBackTo(applied) && !lacksSlotsOf(state, found)) {
+            // A staged base begins where the state stood at that time, so it does not continue a state that was lost since.
+            Recovered usable = copyFits ? found : found.withoutStaged();
+            return lazy && isBeyondMark(applied, usable) ? upToState(log, applied, usable) : usable;
         }
         boolean isOlder = !copyFits && found.installed() != null && applied.viewId() > found.installed().viewId();
         if (copyFits && lacksSlotsOf(state, found)) {

@@ -29,8 +29,8 @@ class LogFitTest {
     private Position flushed;
 
     /** @param copyFrom where a copied state stood, or null */
-    private MemberLog log(boolean reachesBack, Position copyFrom) {
-        Recovered found = new Recovered(INSTALLED, SELF, Trim.of(10), Kept.STABLE, false, Order.of(7, 0), null, List.of());
+    private MemberLog log(boolean reachesBack, Position copyFrom, ViewRecord... staged) {
+        Recovered found = new Recovered(INSTALLED, SELF, Trim.of(10), Kept.STABLE, false, Order.of(7, 0), null, List.of(staged));
         return (MemberLog) Proxy.newProxyInstance(MemberLog.class.getClassLoader(), new Class<?>[] {MemberLog.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "recovered" -> found;
@@ -76,6 +76,18 @@ class LogFitTest {
         Recovered fitted = LogFit.of(log(false, at(11)), AppliedSlots.at(at(12)), false);
         assertFalse(fitted.damaged());
         assertEquals(Kept.FLUSHED, fitted.kept());
+    }
+
+    /** A restart may need this log. */
+    @Test
+    void aStateFromBeforeTheCopyLosesTheStagedBaseButKeepsTheLog() {
+        ViewRecord next = new ViewRecord(VIEW + 1, INSTALLED.ensembleId(), List.of(SELF), List.of(),
+                ViewRecord.Origin.SURVIVORS, SELF, Trim.of(10));
+        assertEquals(List.of(next), LogFit.of(log(true, at(7), next), AppliedSlots.at(at(7)), false).staged());
+
+        Recovered fitted = LogFit.of(log(true, at(7), next), AppliedSlots.at(at(6)), false);
+        assertEquals(List.of(), fitted.staged());
+        assertFalse(fitted.damaged());
     }
 
     @Test
