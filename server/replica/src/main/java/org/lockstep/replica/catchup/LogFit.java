@@ -42,7 +42,8 @@ public final class LogFit {
             return found;
         }
         boolean copyFits = hasFollowed(log, applied);
-        if (log.reachesBackTo(applied) && !lacksSlotsOf(state, found)) {
+        boolean holdsData = copyFits || found.installed() != null;
+        if (holdsData && log.reachesBackTo(applied) && !lacksSlotsOf(state, found)) {
             // A staged base begins where the state stood at that time, so it does not continue a state that was lost since.
             Recovered usable = copyFits ? found : found.withoutStaged();
             return lazy && isBeyondMark(applied, usable) ? upToState(log, applied, usable) : usable;

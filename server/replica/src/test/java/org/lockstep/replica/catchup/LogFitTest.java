@@ -30,7 +30,11 @@ class LogFitTest {
 
     /** @param copyFrom where a copied state stood, or null */
     private MemberLog log(boolean reachesBack, Position copyFrom, ViewRecord... staged) {
-        Recovered found = new Recovered(INSTALLED, SELF, Trim.of(10), Kept.STABLE, false, Order.of(7, 0), null, List.of(staged));
+        return log(new Recovered(INSTALLED, SELF, Trim.of(10), Kept.STABLE, false, Order.of(7, 0), null, List.of(staged)),
+                reachesBack, copyFrom);
+    }
+
+    private MemberLog log(Recovered found, boolean reachesBack, Position copyFrom) {
         return (MemberLog) Proxy.newProxyInstance(MemberLog.class.getClassLoader(), new Class<?>[] {MemberLog.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "recovered" -> found;
@@ -88,6 +92,15 @@ class LogFitTest {
         Recovered fitted = LogFit.of(log(true, at(7), next), AppliedSlots.at(at(6)), false);
         assertEquals(List.of(), fitted.staged());
         assertFalse(fitted.damaged());
+    }
+
+    /** A blank disk could found a new ensemble. */
+    @Test
+    void aDiskThatHadOnlyAStagedBaseDoesNotBecomeBlank() {
+        Recovered found = new Recovered(null, null, null, Kept.ALL, false, Order.NONE, null, List.of(INSTALLED));
+        Recovered fitted = LogFit.of(log(found, true, at(7)), AppliedSlots.NONE, false);
+        assertEquals(List.of(), fitted.staged());
+        assertTrue(fitted.damaged());
     }
 
     @Test
