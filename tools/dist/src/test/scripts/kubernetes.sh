@@ -185,7 +185,8 @@ scenario_disruptions() {
     uninstall helm uninstall zk
 }
 
-# Every fsync hangs for longer than a session lasts. The clients hang up, and need the Service to come back.
+# Every fsync hangs. Pings are answered for one session timeout. Two thirds of a timeout later the clients hang up, and
+# need the Service to come back.
 scenario_hung_disks() {
     local CLIENT_FLAGS=-DsessionMillis=20000 shim=$PWD/shim
     mkdir -m 755 "$shim"
@@ -202,11 +203,11 @@ EOF
     install_chart 3 "$CHART" --values shim.yaml
     say all disks hang
     touch "$shim/hangs"
-    (sleep 24 && rm "$shim/hangs") &
-    sleep 20
+    (sleep 40 && rm "$shim/hangs") &
+    sleep 32
     is_settled 3 || fail "a pod has left the Service"
     await_writes
-    ((DISCONNECTIONS > 0 && GAP_MILLIS > 20000)) || fail "the disks did not hang"
+    ((DISCONNECTIONS > 0 && GAP_MILLIS > 32000)) || fail "the clients did not have to reconnect"
     logged "$name-*" 'no write can commit'
     assert_no_restarts
     stop_clients
