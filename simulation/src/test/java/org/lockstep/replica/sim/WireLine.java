@@ -32,6 +32,8 @@ final class WireLine {
     private boolean welcome;
     /** Of the request that closes the session; 0 without one. */
     private int closeXid;
+    /** The server did not know a request, so it closes the connection as ZooKeeper does. */
+    private boolean isRejected;
 
     WireLine(World world, Client client, SimProcess process, CheckedOrder order) {
         this.world = world;
@@ -97,7 +99,7 @@ final class WireLine {
 
     /** Judged in a step of its own, as Netty swallows failures. */
     private void closed() {
-        if (closeXid != 0 && !client.mayBeRefusedWatches()) { // a refused watch ends the connection before any later answer
+        if (closeXid != 0 && !isRejected && !client.mayBeRefusedWatches()) { // a refusal ends the connection before any later answer
             world.after(0, () -> SimulationFailure.require(!client.isOn(this) || !order.owesAnswerToClose(closeXid),
                     "%s loses its connection before the answer to its close", client));
         }
@@ -115,7 +117,10 @@ final class WireLine {
         for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining();) {
             byte[] frame = new byte[in.getInt()];
             in.get(frame);
-            order.answerLeaves(ByteBuffer.wrap(frame).getInt());
+            ByteBuffer header = ByteBuffer.wrap(frame);
+            int xid = header.getInt();
+            isRejected |= awaited.containsKey(xid) && header.getInt(REPLY_HEADER_BYTES - Integer.BYTES) == ErrorCode.UNIMPLEMENTED;
+            order.answerLeaves(xid);
             atClient(() -> hear(frame));
         }
     }
