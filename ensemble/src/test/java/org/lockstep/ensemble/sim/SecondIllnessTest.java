@@ -133,8 +133,11 @@ class SecondIllnessTest {
         IntStream.rangeClosed(1, 5).forEach(id -> outage.sickness.hiccup(id, 40 * MILLI, 700 * MILLI, Long.MAX_VALUE));
         outage.runFor(10 * SECOND);
         long before = outage.views();
+        // The pauses may have earned a healthy voter a penalty, and the view cannot do without both until it returns.
+        boolean awaitsThird =
+                changesMax == VIEW_CHANGES_BY_THE_RULES && outage.members().size() < 5;
         sick.forEach(id -> outage.sickness.spoilLinks(id, LinkQuality.LOSSY, Long.MAX_VALUE));
-        outage.runFor(50 * SECOND);
+        outage.runFor((awaitsThird ? 100 : 50) * SECOND);
         long changes = outage.views() - before;
         Checker.require(
                 changes <= changesMax && outage.members().stream().noneMatch(sick::contains),
