@@ -38,7 +38,8 @@ class RestoreWhileRunningTest {
 
     /** Each script puts {@code $C} in place of {@code $D}. */
     enum Order {
-        MOVE("mv $D $D.old; mv $C $D"),
+        /** A busy server may create the directory again in between, which is {@link #MOVE_TOO_LATE}. */
+        MOVE("mv $D $D.old; until mv -T $C $D; do rm -rf $D || :; done"),
         MOVE_AND_COPY("mv $D $D.old; cp -a $C $D"),
         DELETE_AND_COPY("rm -rf $D; cp -a $C $D"),
         EMPTY_AND_COPY("rm -f $D/*; cp -a $C/. $D"),
