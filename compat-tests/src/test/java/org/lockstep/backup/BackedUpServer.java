@@ -25,6 +25,8 @@ import org.lockstep.wire.door.FreePorts;
 
 /** A server, with {@code lockstep backup --rotate} and {@code lockstep restore} as processes. */
 final class BackedUpServer implements AutoCloseable {
+    private static final long LARGE_UNDELETE_SECONDS = 900;
+
     final ServerProcess server;
     final Path backups;
     final String adminAddress;
@@ -145,8 +147,8 @@ final class BackedUpServer implements AutoCloseable {
     /** Follows the tool's suggestion if it asks, as it does if a busy machine has stalled the deletes. */
     void undeleteAll(String path) throws Exception {
         awaitBackedUp();
-        ScriptRunner.Run run =
-                lockstep.run("restore", backups.toString(), "--undelete", path, "--server", server.connectString());
+        String[] arguments = {backups.toString(), "--undelete", path, "--server", server.connectString()};
+        ScriptRunner.Run run = lockstep.start("restore", "restore", arguments).await(LARGE_UNDELETE_SECONDS);
         if (run.code() != 0) {
             undelete(0, path, "--deletion", suggestedRange(run.toString()));
         }

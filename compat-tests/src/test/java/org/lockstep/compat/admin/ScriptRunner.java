@@ -153,7 +153,11 @@ public final class ScriptRunner {
     /** A script that was started; {@link #close} kills what still runs of it. */
     public record Running(String name, Process process, Path out, Path err) implements AutoCloseable {
         public Run await() throws Exception {
-            assertTrue(process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS), () -> name + " does not end: " + said());
+            return await(LIMIT_SECONDS);
+        }
+
+        public Run await(long limitSeconds) throws Exception {
+            assertTrue(process.waitFor(limitSeconds, TimeUnit.SECONDS), () -> name + " does not end: " + said());
             return new Run(process.exitValue(), Files.readString(out), Files.readString(err));
         }
 

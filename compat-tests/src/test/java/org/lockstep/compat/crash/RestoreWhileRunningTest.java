@@ -41,7 +41,8 @@ class RestoreWhileRunningTest {
         /** A busy server may create the directory again in between, which is {@link #MOVE_TOO_LATE}. */
         MOVE("mv $D $D.old; until mv -T $C $D; do rm -rf $D || :; done"),
         MOVE_AND_COPY("mv $D $D.old; cp -a $C $D"),
-        DELETE_AND_COPY("rm -rf $D; cp -a $C $D"),
+        /** It is repeated if the server's last checkpoint gets in the way of {@code cp}. */
+        DELETE_AND_COPY("rm -rf $D && cp -a $C $D || { rm -rf $D; cp -a $C $D; }"),
         EMPTY_AND_COPY("rm -f $D/*; cp -a $C/. $D"),
         /** It outlasts the server's check for deleted files. */
         DELETE_AND_COPY_SLOWLY("rm -rf $D; mkdir -p $D; for f in $(ls -r $C); do cp -a $C/$f $D; sleep 1.5; done"),
@@ -90,7 +91,11 @@ class RestoreWhileRunningTest {
             shell("cd copy/" + DATA + "; for f in *; do cmp $f ../../../" + DATA + "/$f; done");
         }
         for (ServerProcess server : ensemble.servers()) {
-            assertTrue(ending == Ending.SIGKILL || server.log().contains(MESSAGE), server::logTail);
+            boolean hasNoticed = server.log().contains(MESSAGE);
+            assertTrue(hasNoticed || ending == Ending.SIGKILL, server::logTail);
+            if (hasNoticed && ending == Ending.SIGKILL) { // it has seen only a part of the copy
+                Files.deleteIfExists(server.dataDir().resolveSibling(DATA + "/PARTLY-REPLACED"));
+            }
         }
         assertServesTheCopy();
     }
