@@ -104,11 +104,8 @@ public final class GuardedFiles {
     public static void move(Path from, Path to, CopyOption... options) throws IOException {
         Target source = targetOf(from);
         Target target = targetOf(to);
-        source.change(() -> target.change(() -> {
-            name(target, from, () -> Files.move(from, to, options));
-            source.owner.forget(source.file);
-            return to;
-        }));
+        Operation<Path> renaming = () -> name(target, from, () -> Files.move(from, to, options));
+        source.change(() -> target.change(() -> source.owner.remove(source.file, renaming)));
     }
 
     static void createLink(Path link, Path existing) throws IOException {
@@ -131,11 +128,7 @@ public final class GuardedFiles {
 
     public static boolean deleteIfExists(Path file) throws IOException {
         Target target = targetOf(file);
-        return target.change(() -> {
-            boolean existed = Files.deleteIfExists(file);
-            target.owner.forget(target.file);
-            return existed;
-        });
+        return target.change(() -> target.owner.remove(target.file, () -> Files.deleteIfExists(file)));
     }
 
     /** Sets the modification and access times. On an overlay file system, that can give the file another inode. */

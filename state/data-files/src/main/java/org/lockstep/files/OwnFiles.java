@@ -59,6 +59,7 @@ public final class OwnFiles {
     private final Map<Path, Identity> tables = new TreeMap<>();
     private final Map<Path, Identity> others = new TreeMap<>();
     private final List<Path> changing = new ArrayList<>();
+    private final List<Path> removing = new ArrayList<>();
     private final Set<Path> overwrittenDirectories = new HashSet<>();
     private List<Path> directories = List.of();
     private volatile Phase phase = Phase.RUNNING;
@@ -141,8 +142,23 @@ public final class OwnFiles {
         }
     }
 
-    /** The server has deleted this file or directory, or moved it away. */
-    synchronized void forget(Path file) {
+    /** Runs an operation that deletes this file or directory, or moves it away. Meanwhile it does not count as missing. */
+    <T> T remove(Path file, GuardedFiles.Operation<T> removal) throws IOException {
+        synchronized (this) {
+            removing.add(file);
+        }
+        try {
+            T result = removal.run();
+            forget(file);
+            return result;
+        } finally {
+            synchronized (this) {
+                removing.remove(file);
+            }
+        }
+    }
+
+    private synchronized void forget(Path file) {
         if (directories.contains(file)) {
             all().filter(each -> each.startsWith(file)).toList().forEach(this::forget);
         } else {
@@ -312,7 +328,7 @@ public final class OwnFiles {
         Map<Path, FileChannel> missing = new TreeMap<>();
         for (Map<Path, Identity> files : List.of(others, tables)) {
             files.forEach((file, identity) -> {
-                if (identity.channel != null && Files.notExists(file)) {
+                if (identity.channel != null && isMissing(file)) {
                     missing.put(file, identity.channel);
                 }
             });
@@ -322,7 +338,11 @@ public final class OwnFiles {
 
     /** Whether any of the server's files has been deleted, including the tables that only its memory maps keep. */
     public synchronized boolean lacksAny() {
-        return all().anyMatch(Files::notExists);
+        return all().anyMatch(this::isMissing);
+    }
+
+    private boolean isMissing(Path file) {
+        return Files.notExists(file) && removing.stream().noneMatch(file::startsWith);
     }
 
     synchronized void close() {
