@@ -2,6 +2,7 @@ package org.lockstep.directory;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.GuardedFiles;
 
-/** A file that the server itself deletes or moves away never counts as deleted by another program. */
+/** The server tells its own deletions and moves from another program's, whenever they happen. */
 class OwnRemovalsTest {
     private static final int REMOVALS = 2000;
 
@@ -62,6 +63,20 @@ class OwnRemovalsTest {
             Files.delete(table);
             assertThrows(NoSuchFileException.class, () -> GuardedFiles.move(table, data.resolve("aside")));
             assertTrue(directories.hasDeletedFiles());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"state.1.1.table", "state.1.1.values", "tail.segment.7"})
+    void aFileThatVanishesAsItIsCreatedIsMissingUntilTheServerRemovesIt(String name) throws Exception {
+        try (ServerDirectories directories = new ServerDirectories(data, data)) {
+            Path file =
+                    Files.createDirectories(data.resolve(DirectoryFormat.NAME)).resolve(name);
+            // On Linux, this option unlinks the file before the opening returns.
+            GuardedFiles.open(file, CREATE_NEW, WRITE, DELETE_ON_CLOSE).close();
+            assertTrue(directories.hasDeletedFiles());
+            GuardedFiles.deleteIfExists(file);
+            assertFalse(directories.hasDeletedFiles());
         }
     }
 

@@ -95,7 +95,7 @@ public final class GuardedFiles {
                 Files.deleteIfExists(file);
                 throw new IOException(file + " was deleted while this server reopened");
             }
-            target.owner.adopt(target.file, target.owner.identify(file, target.file));
+            target.owner.adoptOpened(target.file);
             return opened;
         });
     }

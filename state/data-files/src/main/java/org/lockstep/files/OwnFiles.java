@@ -97,6 +97,14 @@ public final class OwnFiles {
         adopt(file, identify(file, file));
     }
 
+    /** The server has opened {@code file}, and may have created it. If it is gone already, it counts as missing. */
+    synchronized void adoptOpened(Path file) {
+        identifyAgain(file);
+        if (isTracked(file) && !mapOf(file).containsKey(file) && Files.notExists(file)) {
+            mapOf(file).put(file, new Identity(new Object(), null));
+        }
+    }
+
     private static List<Path> list(Path directory) {
         String[] names = directory.toFile().list();
         return names == null
@@ -117,11 +125,14 @@ public final class OwnFiles {
         return isTable(file) ? tables : others;
     }
 
+    private boolean isTracked(Path file) {
+        return directories.contains(file.getParent())
+                && (isData(file) || LABELS.contains(String.valueOf(file.getFileName())));
+    }
+
     /** Identifies {@code file}, which is to be called {@code name}. Null if it is missing, or not worth tracking. */
     synchronized @Nullable Identity identify(Path file, Path name) {
-        boolean isTracked = directories.contains(name.getParent())
-                && (isData(name) || LABELS.contains(String.valueOf(name.getFileName())));
-        Object key = isTracked ? keyOf(file) : null;
+        Object key = isTracked(name) ? keyOf(file) : null;
         if (key == null) {
             return null;
         }
