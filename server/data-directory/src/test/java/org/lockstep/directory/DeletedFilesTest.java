@@ -363,6 +363,24 @@ class DeletedFilesTest {
         }
     }
 
+    /** The failure may have come after the new manifest had got its name. */
+    @Test
+    void aTableOfAFailedCheckpointIsRestoredToo() throws IOException {
+        data = temp.resolve("new");
+        files = data.resolve("lockstep-3");
+        List<Path> tables;
+        try (DataDirectory directory = DataDirectory.open(data, SMALL);
+                StateStore store = openTables(directory)) {
+            writeCheckpoint(store);
+            Files.createDirectory(files.resolve("state.manifest.new"));
+            assertThrows(LogFailedException.class, () -> writeCheckpoint(store));
+            tables = list("*.table");
+            assertEquals(2, tables.size());
+            delete("*.table");
+        }
+        assertEquals(tables, tables.stream().filter(Files::exists).toList());
+    }
+
     @Test
     void theLastCheckpointDoesNotUndoAReset() throws IOException {
         data = temp.resolve("new");

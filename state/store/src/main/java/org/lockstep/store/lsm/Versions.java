@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -61,6 +62,9 @@ final class Versions implements AutoCloseable {
 
     /** What the manifest says. Guarded by {@link #manifestLock}. */
     private Version stored = Version.EMPTY;
+
+    /** The same, unless the last write of the manifest has failed. Then it may say either. */
+    private volatile Version attempted = Version.EMPTY;
 
     private long storedNextNumber;
 
@@ -207,6 +211,7 @@ final class Versions implements AutoCloseable {
                 synchronized (manifestLock) {
                     detectOverwrite(manifest);
                     storedLabel = null;
+                    attempted = next;
                     Manifest.write(manifest, diskId, names, nextNumber, next);
                     stored = next;
                     storedNextNumber = nextNumber;
@@ -316,7 +321,8 @@ final class Versions implements AutoCloseable {
             if (closed || manifestFile == null) {
                 return;
             }
-            List<StoredFile> deleted = deletedFilesOf(current);
+            Set<StoredFile> deleted = new LinkedHashSet<>(deletedFilesOf(current));
+            deletedFilesOf(attempted).stream().filter(files::contains).forEach(deleted::add);
             Set<StoredFile> others = new HashSet<>(files);
             deleted.forEach(others::remove);
             closeFiles(others);
