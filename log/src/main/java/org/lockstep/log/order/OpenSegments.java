@@ -97,8 +97,13 @@ final class OpenSegments implements AutoCloseable {
     private TailFile openFile(Path path, long ofGeneration) throws IOException {
         long id = directory.shortDiskId() + ofGeneration;
         TailFile file = TailFile.segment(path, medium.open(path), id, buffer, disk.reuseRule());
-        directory.heldFiles().hold(path);
-        return file;
+        try {
+            directory.heldFiles().hold(path);
+            return file;
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
     }
 
     boolean isEmpty() {

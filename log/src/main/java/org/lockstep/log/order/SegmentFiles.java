@@ -62,9 +62,11 @@ final class SegmentFiles {
     }
 
     /** Keeps the files readable and restorable from now on, even if another program deletes them. */
-    void holdIn(HeldFiles files) {
+    void holdIn(HeldFiles files) throws IOException {
         heldFiles = files;
-        existing.stream().forEach(number -> files.hold(path(number)));
+        for (int number : existing.stream().toArray()) {
+            files.hold(path(number));
+        }
     }
 
     /** Verifies a slot that opening the log has found, and keeps its file. */

@@ -67,8 +67,8 @@ class OwnRemovalsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"state.1.1.table", "state.1.1.values", "tail.segment.7"})
-    void aFileThatVanishesAsItIsCreatedIsMissingUntilTheServerRemovesIt(String name) throws Exception {
+    @CsvSource({"state.1.1.table", "state.1.1.values"})
+    void aTableThatVanishesAsItIsCreatedIsMissingUntilTheServerRemovesIt(String name) throws Exception {
         try (ServerDirectories directories = new ServerDirectories(data, data)) {
             Path file =
                     Files.createDirectories(data.resolve(DirectoryFormat.NAME)).resolve(name);

@@ -166,6 +166,14 @@ enum CrashScript {
     }),
     FILES_DELETED_DURING_A_CHECKPOINT(run -> deleteDuringCheckpoint(run, () -> run.deleteFiles("state.*"))),
     DIRECTORY_DELETED_DURING_A_CHECKPOINT(run -> deleteDuringCheckpoint(run, run::deleteDirectory)),
+    SEGMENTS_DELETED_AS_THEY_ARE_OPENED(run -> {
+        run.process(server -> {
+            run.interleave(() -> openSegments(server), () -> run.deleteFiles("tail.segment.*"));
+            write(server, 2, 10_000);
+            server.close();
+        });
+        run.losePower(Loss.EVERYTHING);
+    }),
     FILES_DELETED_DURING_A_REOPENING(CrashScript::deleteDuringReopening),
     LMDB_FILES_DELETED_DURING_A_REOPENING(oldEngine(), CrashScript::deleteDuringReopening),
     FILES_REPLACED_DURING_A_CHECKPOINT(run -> run.process(server -> {

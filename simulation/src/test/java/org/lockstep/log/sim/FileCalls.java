@@ -43,6 +43,9 @@ public final class FileCalls {
                 || given.contains(StandardOpenOption.TRUNCATE_EXISTING)
                 || given.contains(StandardOpenOption.CREATE) && !Files.exists(file)) {
             crashPoint();
+            FileChannel created = disk.open(file, options);
+            scheduler.interruptionPoint();
+            return created;
         }
         return disk.open(file, options);
     }

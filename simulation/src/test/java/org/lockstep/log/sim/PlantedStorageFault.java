@@ -183,6 +183,10 @@ enum PlantedStorageFault {
             CrashScript.FILES_DELETED_AROUND_A_CHANGE_OF_POLICY,
             "acknowledged slot .* is lost",
             edit("log/order/UnfoldedSlots", "tail.endWritten(); //", "//")),
+    DELETED_SEGMENT_PUT_TO_USE(
+            CrashScript.SEGMENTS_DELETED_AS_THEY_ARE_OPENED,
+            "a crash has damaged the log",
+            edit("files/HeldFiles", "e instanceof NoSuchFileException", "false")),
     NEW_TABLE_OPENED_BY_NAME(
             CrashScript.FILES_DELETED_DURING_A_CHECKPOINT,
             "table is damaged: it is missing",

@@ -102,10 +102,15 @@ final class Scheduler {
         return failure;
     }
 
-    void crashPoint() {
+    /** Only a script's event can happen here. Seeds neither crash nor switch threads. */
+    void interruptionPoint() {
         if (!hasCrashed() && --pointsUntilInterruption == 0) {
             interruption.run();
         }
+    }
+
+    void crashPoint() {
+        interruptionPoint();
         Fiber fiber = Fiber.current();
         if (fiber != null && !hasCrashed() && random.nextDouble() < switchProbability) {
             pause(fiber);

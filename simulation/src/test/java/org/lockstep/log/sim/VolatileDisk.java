@@ -111,7 +111,7 @@ final class VolatileDisk {
         FileChannel channel = FileChannel.open(path, options);
         if (!existed) {
             directoryChanges.add(new DirectoryChange(null, path, () -> {
-                Files.delete(path);
+                Files.deleteIfExists(path); // another program may have deleted it durably
                 files.remove(path);
             }));
         }

@@ -3,6 +3,7 @@ package org.lockstep.files;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -54,20 +55,28 @@ public final class HeldFiles {
         return restorer;
     }
 
-    /** Holds a file that has just been opened for writing, in place of any earlier one with its name. */
-    public synchronized void hold(Path file) {
+    /**
+     * Holds a file that has just been opened for writing, in place of any earlier one with its name.
+     *
+     * @throws NoSuchFileException if it is gone already. The caller must not use it, because nothing would restore it
+     */
+    public synchronized void hold(Path file) throws NoSuchFileException {
         if (isOwned) {
             try {
                 close(held.put(file, FileChannel.open(file)));
             } catch (IOException e) {
                 release(file);
+                if (e instanceof NoSuchFileException) {
+                    throw new NoSuchFileException(
+                            file.toString(), null, "it was deleted just as this server opened it");
+                }
                 LOG.warn("Cannot open {}, so it cannot be restored if it is deleted: {}", file, e.toString());
             }
         }
     }
 
     /** Holds {@code log.mdb}, and gives it a {@link LogLink}. */
-    public synchronized void holdLog(Path file) {
+    public synchronized void holdLog(Path file) throws NoSuchFileException {
         if (isOwned) {
             hold(file);
             logFile = file;

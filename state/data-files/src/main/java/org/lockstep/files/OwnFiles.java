@@ -97,11 +97,11 @@ public final class OwnFiles {
         adopt(file, identify(file, file));
     }
 
-    /** The server has opened {@code file}, and may have created it. If it is gone already, it counts as missing. */
+    /** The server has opened {@code file}. A table that is gone already counts as missing, because its map will keep it. */
     synchronized void adoptOpened(Path file) {
         identifyAgain(file);
-        if (isTracked(file) && !mapOf(file).containsKey(file) && Files.notExists(file)) {
-            mapOf(file).put(file, new Identity(new Object(), null));
+        if (isTracked(file) && isTable(file) && !tables.containsKey(file) && Files.notExists(file)) {
+            tables.put(file, new Identity(new Object(), null));
         }
     }
 
@@ -138,6 +138,8 @@ public final class OwnFiles {
         }
         try {
             return new Identity(key, phase == Phase.RUNNING && isTable(name) ? null : FileChannel.open(file));
+        } catch (NoSuchFileException e) {
+            return null;
         } catch (IOException e) {
             LOG.debug("Cannot keep {} open", file, e);
             return new Identity(key, null);

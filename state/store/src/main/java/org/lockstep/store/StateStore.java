@@ -18,6 +18,7 @@ import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DiskSpace;
 import org.lockstep.files.HeldFiles;
+import org.lockstep.files.LmdbEnv;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.metrics.Meters;
 import org.lockstep.state.Checkpoint;
@@ -86,8 +87,13 @@ public final class StateStore implements Store {
         this.nanoTime = nanoTime;
         deferred = StateFiles.isDeferred(directory);
         current = deferred ? TableStore.blank(directory, limits, nanoTime) : opener.get();
+        try {
+            holdStateFile();
+        } catch (IOException e) {
+            current.close();
+            throw directory.unusable("cannot open " + directory.stateFile(), e);
+        }
         migration = migrationFrom(current);
-        holdStateFile();
         checkpointTime = Meters.timer(registry, "state.checkpoint");
         checkpointNodes = Meters.histogram(registry, "state.checkpoint.nodes");
         Meters.gauge(registry, "state.used.bytes", this::usedBytes);
@@ -126,11 +132,15 @@ public final class StateStore implements Store {
             current = next;
             migration = migrationFrom(next);
         }
-        holdStateFile();
         next.setDiskSpace(diskSpace);
+        try {
+            holdStateFile();
+        } catch (IOException e) {
+            throw LmdbEnv.failed(directory.stateFile(), "open", e);
+        }
     }
 
-    private void holdStateFile() {
+    private void holdStateFile() throws IOException {
         if (current instanceof LmdbState) {
             heldFiles.hold(directory.stateFile());
         } else {
