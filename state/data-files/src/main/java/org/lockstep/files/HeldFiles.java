@@ -67,8 +67,8 @@ public final class HeldFiles {
             } catch (IOException e) {
                 release(file);
                 if (e instanceof NoSuchFileException) {
-                    throw new NoSuchFileException(
-                            file.toString(), null, "it was deleted just as this server opened it");
+                    String reason = file.getFileName() + " was deleted just as this server opened it";
+                    throw new NoSuchFileException(file.toString(), null, reason);
                 }
                 LOG.warn("Cannot open {}, so it cannot be restored if it is deleted: {}", file, e.toString());
             }
