@@ -25,6 +25,7 @@ final class ClientTroubles {
     enum Scenario {
         WATCHERS_FREEZE(ClientTroubles::freezeWatchers),
         A_WATCHER_READS_LATE(ClientTroubles::readLate),
+        REQUESTS_PILE_UP(ClientTroubles::pileUpRequests),
         THE_VIEW_CHANGES_BEHIND_A_BACKLOG(ClientTroubles::changeViewBehindBacklog),
         NO_SERVER_HAS_ROOM_FOR_A_RESTORE(ClientTroubles::refuseRestore),
         OTHERS_LEAK_WATCHES(ClientTroubles::leakWatches),
@@ -105,6 +106,17 @@ final class ClientTroubles {
         writer.leave();
         pass(1100 * MILLI);
         require(late.events() > writer.takeLatencies().size(), "events are left behind when a client reads again");
+    }
+
+    /** The requests that pile up during a pause take more memory than the output budget, which does not cover them. */
+    private void pileUpRequests() {
+        List<Bystander> writers = IntStream.range(0, 2)
+                .mapToObj(i -> new Bystander(simulation, 1, new Bystander.Load(20 * MILLI, 32 << 10, 5 * SECOND)))
+                .toList();
+        pauseAll();
+        writers.forEach(Bystander::takeLatencies);
+        pass(3 * SECOND);
+        require(writers.stream().noneMatch(writer -> writer.takeLatencies().isEmpty()), "the writes do not resume");
     }
 
     /** Server 1 applies half as fast as the writes come. Then it is demoted, or another server dies. */

@@ -82,7 +82,8 @@ class SimSocket extends AbstractChannel {
             return;
         }
         if (unread.isReadable()) {
-            ByteBuf burst = alloc().heapBuffer().writeBytes(unread);
+            // The channel's allocator is checked against the output budget, which does not cover input.
+            ByteBuf burst = unread.alloc().heapBuffer().writeBytes(unread);
             unread.clear();
             pipeline().fireChannelRead(burst).fireChannelReadComplete();
         } else if (ended) {
