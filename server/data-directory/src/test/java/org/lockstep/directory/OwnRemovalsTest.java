@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.GuardedFiles;
+import org.lockstep.files.StorageOptions;
 
 /** The server tells its own deletions and moves from another program's, whenever they happen. */
 class OwnRemovalsTest {
@@ -77,6 +78,18 @@ class OwnRemovalsTest {
             assertTrue(directories.hasDeletedFiles());
             GuardedFiles.deleteIfExists(file);
             assertFalse(directories.hasDeletedFiles());
+        }
+    }
+
+    @Test
+    void anOpeningThatFindsItsFileDeletedDoesNotBlamePermissions() {
+        try (DataDirectory directory = DataDirectory.open(data, StorageOptions.DEFAULT)) {
+            Path file = directory.path().resolve("tail.segment.7");
+            IOException failure = assertThrows(
+                    NoSuchFileException.class, () -> directory.heldFiles().hold(file));
+            String message = directory.unusable("cannot open " + file, failure).getMessage();
+            assertTrue(message.contains("tail.segment.7 was deleted just as this server opened it; stop any job"), message);
+            assertFalse(message.contains("write access"), message);
         }
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** The data directory cannot be used. The message is one line that names the thing and says what to do. */
@@ -40,6 +41,10 @@ public final class DataDirectoryException extends RuntimeException {
     public static DataDirectoryException unusable(String key, Path directory, String doing, IOException e) {
         if (LmdbEnv.isSpaceLow(directory)) {
             return new DataDirectoryException(Kind.DISK_FULL, doing + ": " + LmdbEnv.fullDisk(directory), e);
+        }
+        if (e instanceof NoSuchFileException deleted && deleted.getReason() != null) { // the JDK gives no reason
+            return new DataDirectoryException(Kind.UNUSABLE, doing + ": " + reason(e)
+                    + "; stop any job that deletes or moves this server's files (docs/tasks/troubleshooting.md#files-were-deleted)", e);
         }
         return new DataDirectoryException(Kind.UNUSABLE, doing + ": " + reason(e)
                 + (reason(e).startsWith("Read-only") ? "; mount it writable (under systemd, add it to ReadWritePaths=)"
