@@ -166,6 +166,23 @@ enum CrashScript {
     }),
     FILES_DELETED_DURING_A_CHECKPOINT(run -> deleteDuringCheckpoint(run, () -> run.deleteFiles("state.*"))),
     DIRECTORY_DELETED_DURING_A_CHECKPOINT(run -> deleteDuringCheckpoint(run, run::deleteDirectory)),
+    FILES_DELETED_AFTER_A_FAILED_CHECKPOINT(run -> run.process(server -> {
+        storeFirstState(server);
+        write(server, 2, 70_000);
+        deleteAfterFailure(run, server, () -> server.state().checkpoint(server.lastDurable()));
+    })),
+    FILES_DELETED_AFTER_A_FAILED_MERGE(run -> run.process(server -> {
+        server.installView();
+        checkpoint(server, 12, 300_000);
+        checkpoint(server, 9, 10);
+        deleteAfterFailure(run, server, server.state()::mergeAll);
+    })),
+    FILES_DELETED_AFTER_A_FAILED_MIGRATION(
+            oldEngine(),
+            run -> run.process(server -> {
+                beginMigration(server);
+                deleteAfterFailure(run, server, server.state()::mergeAll);
+            })),
     SEGMENTS_DELETED_AS_THEY_ARE_OPENED(run -> {
         run.process(server -> {
             run.interleave(() -> openSegments(server), () -> run.deleteFiles("tail.segment.*"));
@@ -264,6 +281,12 @@ enum CrashScript {
             server.close();
         });
         run.losePower(Loss.EVERYTHING);
+    }
+
+    private static void deleteAfterFailure(ScriptRun run, StorageProcess server, Runnable steps) {
+        run.failAnyFsync(steps);
+        run.deleteFiles("*.{table,values}");
+        server.close();
     }
 
     private static void deleteDuringReopening(ScriptRun run) throws IOException {

@@ -195,6 +195,18 @@ enum PlantedStorageFault {
             CrashScript.FILES_DELETED_DURING_A_CHECKPOINT,
             "state.manifest.new was deleted",
             edit("files/FileCreation", "MAX_ATTEMPTS = 1000", "MAX_ATTEMPTS = 1")),
+    TABLES_OF_A_FAILED_CHECKPOINT_NOT_RESTORED(
+            CrashScript.FILES_DELETED_AFTER_A_FAILED_CHECKPOINT,
+            "is damaged: it is missing",
+            edit("store/lsm/Versions", "attempted = next;", "")),
+    VALUES_OF_A_FAILED_CHECKPOINT_UNMAPPED(
+            CrashScript.FILES_DELETED_AFTER_A_FAILED_CHECKPOINT,
+            "the state is closed",
+            edit("store/lsm/Versions", " || attempted.values().containsKey(file.number())", "")),
+    TABLES_OF_A_FAILED_MIGRATION_NOT_RESTORED(
+            CrashScript.FILES_DELETED_AFTER_A_FAILED_MIGRATION,
+            "is damaged: it is missing",
+            edit("store/lsm/TableCopy", "tables.close();", "try { tables.versions().close(); } catch (IOException e) {}")),
     CHECKPOINT_DOES_NOT_RECREATE_THE_DIRECTORY(
             CrashScript.DIRECTORY_DELETED_DURING_A_CHECKPOINT,
             "lockstep-3 was deleted",

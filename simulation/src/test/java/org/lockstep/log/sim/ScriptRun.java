@@ -94,6 +94,18 @@ public final class ScriptRun implements Consumer<String> {
         machine.scheduler.interruptAt(Long.MAX_VALUE, () -> {});
     }
 
+    /** Makes any one fsync of these steps fail, which ends them. */
+    void failAnyFsync(Runnable steps) {
+        machine.disk.failFsync(point);
+        try {
+            steps.run();
+        } catch (LogFailedException e) {
+            Violation.require(machine.disk.hasFailedFsync(), "a write fails without a cause: %s", e);
+        }
+        reachedPoint = machine.disk.hasFailedFsync();
+        machine.disk.failFsync(Long.MAX_VALUE);
+    }
+
     /**
      * Puts a copy in place of the files at any point of these steps, closes the server, and requires that it has left
      * the copy unchanged. The moment between a check and its system call is left out, because nothing can protect it.

@@ -151,7 +151,7 @@ public final class StateStore implements Store {
     /** Writes back deleted tables. A deleted {@code state.mdb} must wait for {@link #close}. Any thread. */
     public void restoreDeletedTables() {
         if (current instanceof TableStore tables) {
-            tables.restoreDeleted(heldFiles.restorer());
+            tables.restoreDeleted();
         }
     }
 
@@ -425,11 +425,7 @@ public final class StateStore implements Store {
     }
 
     private void closeCurrent() {
-        try (Store closing = current) {
-            if (closing instanceof TableStore tables) {
-                tables.restoreForClosing(heldFiles.restorer());
-            }
-        }
+        current.close();
         heldFiles.restoreAndRelease(directory.stateFile()::equals);
     }
 

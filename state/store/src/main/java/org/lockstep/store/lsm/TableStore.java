@@ -47,6 +47,7 @@ public final class TableStore implements Store {
     private static final int MARK_BYTES_PER_CHANGE = 1 << 10;
 
     private final DataFiles directory;
+    private final FileRestorer restorer;
     private final Versions versions;
     private final StateHealth health;
     private final ZnodeReader reader;
@@ -70,6 +71,7 @@ public final class TableStore implements Store {
 
     private TableStore(DataFiles directory, Versions versions, LongSupplier nanoTime) {
         this.directory = directory;
+        this.restorer = directory.heldFiles().restorer();
         this.versions = versions;
         health = new StateHealth(directory);
         writerRecords = newRecords();
@@ -253,14 +255,8 @@ public final class TableStore implements Store {
     }
 
     /** Writes back the files that another program has deleted. Any thread. */
-    public void restoreDeleted(FileRestorer restorer) {
+    public void restoreDeleted() {
         versions.restoreDeleted(restorer);
-    }
-
-    /** The same, but it needs free space for only one file. Only {@link #close} may follow. */
-    public void restoreForClosing(FileRestorer restorer) {
-        fetches.close();
-        versions.restoreForClosing(restorer);
     }
 
     /** Makes a state from {@link #create}, which has been checked, the directory's own. */
@@ -418,11 +414,13 @@ public final class TableStore implements Store {
         return Math.max(0, bytes - blocks.sumOfLargest(rewrittenZnodes)) / MARK_BYTES_PER_CHANGE;
     }
 
+    /** Writes back the deleted files of a published state first, which needs free space for only one of them. */
     @Override
     public void close() {
         fetches.close();
-        try (versions) {
-            merger.close();
+        try (versions;
+                merger) {
+            versions.restoreForClosing(restorer);
         } catch (IOException e) {
             throw directory.unusable("cannot remove unfinished tables in " + versions.directory(), e);
         }

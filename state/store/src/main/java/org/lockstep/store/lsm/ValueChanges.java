@@ -90,7 +90,7 @@ final class ValueChanges implements AutoCloseable {
     @Override
     public void close() throws IOException {
         for (ValueFile file : finished) {
-            if (!versions.current().values().containsKey(file.number())) {
+            if (!versions.mayList(file)) {
                 file.close(); // it was not committed, and its memory map would keep its disk space
             }
         }

@@ -26,6 +26,7 @@ import org.lockstep.store.table.Pacing;
 import org.lockstep.store.table.StoredFile;
 import org.lockstep.store.table.Table;
 import org.lockstep.store.table.TableWriter;
+import org.lockstep.store.table.ValueFile;
 import org.lockstep.store.table.ValueWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -225,6 +226,11 @@ final class Versions implements AutoCloseable {
         } catch (IOException e) {
             throw LmdbEnv.failed(names.directory(), "replace the manifest in", e);
         }
+    }
+
+    /** Whether the current version has this file, or that of a failed commit, which may be stored nevertheless. */
+    boolean mayList(ValueFile file) {
+        return current.values().containsKey(file.number()) || attempted.values().containsKey(file.number());
     }
 
     private static String labelOf(long nextNumber, byte @Nullable [] mark) {
