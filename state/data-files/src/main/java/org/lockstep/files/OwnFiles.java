@@ -97,7 +97,7 @@ public final class OwnFiles {
         adopt(file, identify(file, file));
     }
 
-    /** The server has opened {@code file}. A table that is gone already counts as missing, because its map will keep it. */
+    /** The server has opened {@code file}. A table that is gone already counts as missing: its map will keep it. */
     synchronized void adoptOpened(Path file) {
         identifyAgain(file);
         if (isTracked(file) && isTable(file) && !tables.containsKey(file) && Files.notExists(file)) {
@@ -155,7 +155,7 @@ public final class OwnFiles {
         }
     }
 
-    /** Runs an operation that deletes this file or directory, or moves it away. Meanwhile it does not count as missing. */
+    /** Deletes this file or directory, or moves it away. Meanwhile it does not count as missing. */
     <T> T remove(Path file, GuardedFiles.Operation<T> removal) throws IOException {
         synchronized (this) {
             removing.add(file);
