@@ -183,6 +183,25 @@ enum CrashScript {
                 beginMigration(server);
                 deleteAfterFailure(run, server, server.state()::mergeAll);
             })),
+    FILES_RESCUED_AFTER_A_FAILED_CHECKPOINT(run -> run.process(server -> {
+        storeFirstState(server);
+        write(server, 2, 70_000);
+        rescueAfterFailure(run, server, () -> server.state().checkpoint(server.lastDurable()));
+    })),
+    FILES_RESCUED_AFTER_A_FAILED_MIGRATION(
+            oldEngine(),
+            run -> run.process(server -> {
+                beginMigration(server);
+                rescueAfterFailure(run, server, server.state()::mergeAll);
+            })),
+    WORK_AFTER_A_FAILED_MIGRATION(
+            oldEngine(),
+            run -> run.process(server -> {
+                beginMigration(server);
+                run.failAnyFsync(server.state()::mergeAll);
+                run.mayFail(server.state()::mergeAll);
+                run.mayFail(() -> checkpoint(server, 3, 100));
+            })),
     SEGMENTS_DELETED_AS_THEY_ARE_OPENED(run -> {
         run.process(server -> {
             run.interleave(() -> openSegments(server), () -> run.deleteFiles("tail.segment.*"));
@@ -287,6 +306,15 @@ enum CrashScript {
         run.failAnyFsync(steps);
         run.deleteFiles("*.{table,values}");
         server.close();
+    }
+
+    /** A server closes its files only once a check has found none missing, because closing may lack the space. */
+    private static void rescueAfterFailure(ScriptRun run, StorageProcess server, Runnable steps) {
+        FileCheck check = server.state().newFileCheck();
+        check.begin();
+        run.failAnyFsync(steps);
+        run.deleteFiles("*.{table,values}");
+        check.run();
     }
 
     private static void deleteDuringReopening(ScriptRun run) throws IOException {

@@ -196,13 +196,21 @@ enum PlantedStorageFault {
             "state.manifest.new was deleted",
             edit("files/FileCreation", "MAX_ATTEMPTS = 1000", "MAX_ATTEMPTS = 1")),
     TABLES_OF_A_FAILED_CHECKPOINT_NOT_RESTORED(
-            CrashScript.FILES_DELETED_AFTER_A_FAILED_CHECKPOINT,
+            CrashScript.FILES_RESCUED_AFTER_A_FAILED_CHECKPOINT,
             "is damaged: it is missing",
-            edit("store/lsm/Versions", "attempted = next;", "")),
+            edit("store/lsm/Versions", "failed = next;", "")),
+    TABLES_OF_A_FAILED_MIGRATION_NOT_RESCUED(
+            CrashScript.FILES_RESCUED_AFTER_A_FAILED_MIGRATION,
+            "is damaged: it is missing",
+            edit("store/StateStore", "pending.restoreDeleted();", "")),
+    CHECKPOINT_AFTER_A_FAILED_MIGRATION(
+            CrashScript.WORK_AFTER_A_FAILED_MIGRATION,
+            "the state is at",
+            edit("store/Migration", "hasTriedToPublish = true;", "")),
     VALUES_OF_A_FAILED_CHECKPOINT_UNMAPPED(
             CrashScript.FILES_DELETED_AFTER_A_FAILED_CHECKPOINT,
             "the state is closed",
-            edit("store/lsm/Versions", " || attempted.values().containsKey(file.number())", "")),
+            edit("store/lsm/Versions", " || failed.values().containsKey(file.number())", "")),
     TABLES_OF_A_FAILED_MIGRATION_NOT_RESTORED(
             CrashScript.FILES_DELETED_AFTER_A_FAILED_MIGRATION,
             "is damaged: it is missing",

@@ -97,13 +97,19 @@ public final class ScriptRun implements Consumer<String> {
     /** Makes any one fsync of these steps fail, which ends them. */
     void failAnyFsync(Runnable steps) {
         machine.disk.failFsync(point);
+        mayFail(steps);
+        reachedPoint = machine.disk.hasFailedFsync();
+        machine.disk.failFsync(Long.MAX_VALUE);
+    }
+
+    /** Runs steps that the server may refuse after {@link #failAnyFsync}. */
+    void mayFail(Runnable steps) {
         try {
             steps.run();
         } catch (LogFailedException e) {
-            Violation.require(machine.disk.hasFailedFsync(), "a write fails without a cause: %s", e);
+            boolean hasCause = reachedPoint || machine.disk.hasFailedFsync();
+            Violation.require(hasCause, "a write fails without a cause: %s", e);
         }
-        reachedPoint = machine.disk.hasFailedFsync();
-        machine.disk.failFsync(Long.MAX_VALUE);
     }
 
     /**

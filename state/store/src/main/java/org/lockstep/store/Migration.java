@@ -54,6 +54,7 @@ final class Migration implements AutoCloseable {
     private int lastTable;
     private byte @Nullable [] lastKey;
     private boolean copied;
+    private boolean hasTriedToPublish;
     private long keptBytes;
     private long retryAt;
     private long warnAt;
@@ -78,8 +79,24 @@ final class Migration implements AutoCloseable {
         return running == null ? 0 : running.store().mergeBacklog();
     }
 
+    /** See {@link TableCopy#restoreDeleted}. Any thread. */
+    void restoreDeleted() {
+        TableCopy running = copy;
+        if (running != null) {
+            running.restoreDeleted();
+        }
+    }
+
+    /** The next start may take the copy. It then needs those files, and the log from the copy's mark on. */
+    private void requireUnpublished() {
+        if (hasTriedToPublish) {
+            throw new LogFailedException("an earlier write of " + directory.manifestFile() + " failed");
+        }
+    }
+
     /** Must follow every checkpoint of the source. */
     void write(Checkpoint checkpoint) {
+        requireUnpublished();
         TableCopy running = copy;
         if (running != null && hasRoom()) {
             try {
@@ -93,6 +110,7 @@ final class Migration implements AutoCloseable {
     /** Starts if there is room, or does one step. Returns the new state when it has replaced the old one. */
     @Nullable
     TableStore step() {
+        requireUnpublished();
         TableCopy running = copy;
         if (running == null) {
             start();
@@ -106,6 +124,7 @@ final class Migration implements AutoCloseable {
             giveUp(e.getMessage()); // damage in the source has been reported by the source
             return null;
         }
+        hasTriedToPublish = true;
         TableStore tables = running.publish();
         copy = null;
         if (source.liveBytes() >= SMALL_BYTES) {

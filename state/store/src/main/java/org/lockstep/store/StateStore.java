@@ -150,6 +150,10 @@ public final class StateStore implements Store {
 
     /** Writes back deleted tables. A deleted {@code state.mdb} must wait for {@link #close}. Any thread. */
     public void restoreDeletedTables() {
+        Migration pending = migration;
+        if (pending != null) {
+            pending.restoreDeleted();
+        }
         if (current instanceof TableStore tables) {
             tables.restoreDeleted();
         }

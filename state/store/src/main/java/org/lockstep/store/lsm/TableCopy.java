@@ -84,6 +84,11 @@ public final class TableCopy implements EntrySink, AutoCloseable {
         return tables;
     }
 
+    /** Writes back deleted files once a manifest may list them. Any thread. */
+    public void restoreDeleted() {
+        tables.restoreDeleted();
+    }
+
     @Override
     public void close() {
         tables.close();

@@ -7,13 +7,13 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.LogFailedException;
@@ -64,8 +64,8 @@ final class Versions implements AutoCloseable {
     /** What the manifest says. Guarded by {@link #manifestLock}. */
     private Version stored = Version.EMPTY;
 
-    /** The same, unless the last write of the manifest has failed. Then it may say either. */
-    private volatile Version attempted = Version.EMPTY;
+    /** What it may say instead, after a failed commit. None follows, so these files stay open until the close. */
+    private volatile Version failed = Version.EMPTY;
 
     private long storedNextNumber;
 
@@ -212,7 +212,6 @@ final class Versions implements AutoCloseable {
                 synchronized (manifestLock) {
                     detectOverwrite(manifest);
                     storedLabel = null;
-                    attempted = next;
                     Manifest.write(manifest, diskId, names, nextNumber, next);
                     stored = next;
                     storedNextNumber = nextNumber;
@@ -224,13 +223,14 @@ final class Versions implements AutoCloseable {
             deleteUnused();
             adaptReadAhead();
         } catch (IOException e) {
+            failed = next;
             throw LmdbEnv.failed(names.directory(), "replace the manifest in", e);
         }
     }
 
     /** Whether the current version has this file, or that of a failed commit, which may be stored nevertheless. */
     boolean mayList(ValueFile file) {
-        return current.values().containsKey(file.number()) || attempted.values().containsKey(file.number());
+        return current.values().containsKey(file.number()) || failed.values().containsKey(file.number());
     }
 
     private static String labelOf(long nextNumber, byte @Nullable [] mark) {
@@ -274,8 +274,10 @@ final class Versions implements AutoCloseable {
         }
     }
 
-    private static List<StoredFile> deletedFilesOf(Version version) {
-        return version.files().stream()
+    /** Includes those of a failed commit. */
+    private List<StoredFile> deletedFilesOf(Version version) {
+        return Stream.concat(version.files().stream(), failed.files().stream())
+                .distinct()
                 .filter(file -> Files.notExists(file.path()))
                 .toList();
     }
@@ -327,8 +329,7 @@ final class Versions implements AutoCloseable {
             if (closed || manifestFile == null) {
                 return;
             }
-            Set<StoredFile> deleted = new LinkedHashSet<>(deletedFilesOf(current));
-            deletedFilesOf(attempted).stream().filter(files::contains).forEach(deleted::add);
+            List<StoredFile> deleted = deletedFilesOf(current);
             Set<StoredFile> others = new HashSet<>(files);
             deleted.forEach(others::remove);
             closeFiles(others);
