@@ -88,7 +88,9 @@ class OwnRemovalsTest {
             IOException failure = assertThrows(
                     NoSuchFileException.class, () -> directory.heldFiles().hold(file));
             String message = directory.unusable("cannot open " + file, failure).getMessage();
-            assertTrue(message.contains("tail.segment.7 was deleted just as this server opened it; stop any job"), message);
+            assertTrue(
+                    message.contains("tail.segment.7 was deleted just as this server opened it; stop any job"),
+                    message);
             assertFalse(message.contains("write access"), message);
         }
     }

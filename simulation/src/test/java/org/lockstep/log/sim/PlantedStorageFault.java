@@ -214,7 +214,10 @@ enum PlantedStorageFault {
     TABLES_OF_A_FAILED_MIGRATION_NOT_RESTORED(
             CrashScript.FILES_DELETED_AFTER_A_FAILED_MIGRATION,
             "is damaged: it is missing",
-            edit("store/lsm/TableCopy", "tables.close();", "try { tables.versions().close(); } catch (IOException e) {}")),
+            edit(
+                    "store/lsm/TableCopy",
+                    "tables.close();",
+                    "try { tables.versions().close(); } catch (IOException e) {}")),
     CHECKPOINT_DOES_NOT_RECREATE_THE_DIRECTORY(
             CrashScript.DIRECTORY_DELETED_DURING_A_CHECKPOINT,
             "lockstep-3 was deleted",
