@@ -93,7 +93,8 @@ public final class DataCustody implements AutoCloseable {
     public void rescueFiles(Throwable failure, Runnable closeFiles) {
         LOG.error(
                 "This server has stopped serving after a failed write ({}), and exits once it has restored its deleted"
-                        + " files. Free up disk space, and do not stop it (docs/tasks/troubleshooting.md#files-were-deleted)",
+                        + " files. Stop any cleanup job first, and then free up disk space. Do not stop this server"
+                        + " (docs/tasks/troubleshooting.md#files-were-deleted)",
                 failure.getMessage());
         FileWatch watch = Objects.requireNonNull(fileWatch);
         watch.releaseReserve();
