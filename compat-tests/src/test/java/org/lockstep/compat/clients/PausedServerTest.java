@@ -59,7 +59,8 @@ class PausedServerTest {
                 } catch (NodeExistsException e) {
                     assertTrue(attempt < ATTEMPTS, "the old session's znode was in the way after every pause");
                     Await.until(
-                            "the old session expires", () -> client.checkExists().forPath(PATH) == null);
+                            "the old session expires",
+                            () -> client.checkExists().forPath(PATH) == null);
                     register(client);
                 }
             }
