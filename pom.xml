@@ -11,9 +11,8 @@
   <description>A coordination service that existing ZooKeeper clients use unchanged.</description>
 
   <!--
-    .mvn/maven.config builds two modules at a time, so a test may use only what the modules that it depends on have built. It also turns off
-    resumed downloads, because Maven 3.8's threads would share the partial file. .mvn/jvm.config makes the serial collector Maven's default
-    without naming it, which would collide with a collector in MAVEN_OPTS.
+    .mvn/maven.config builds two modules at a time, so a test may use only what the modules that it depends on have built.
+    .mvn/jvm.config makes the serial collector Maven's default without naming it, which would collide with a collector in MAVEN_OPTS.
   -->
   <modules>
     <module>.ci/test-costs</module>
@@ -49,7 +48,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -62,7 +61,7 @@
     <zookeeper.version>3.9.7</zookeeper.version>
     <!-- What ZooKeeper's admin server needs besides; both servers' answers are compared. -->
     <jetty.version>9.4.58.v20250814</jetty.version>
-    <snappy.version>1.1.10.12</snappy.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <!-- What zkCli needs besides; ZooKeeper's own pom leaves these two to its distribution. -->
     <commons-cli.version>1.5.0</commons-cli.version>
     <jline.version>3.30.17</jline.version>
@@ -80,15 +79,12 @@
     <test.tags>!slow</test.tags>
     <!-- Test JVMs per module. Each costs a CPU second or more, so only modules with many or waiting tests raise this. -->
     <test.forks>1</test.forks>
-    <!-- Clients in tests block; newer JDKs let those of CompletableFuture wait for each other on two processors. -->
+    <!-- Clients in tests block; the JDK lets those of CompletableFuture wait for each other on two processors. -->
     <test.blockingClients>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.blockingClients>
     <!-- Most test JVMs end before the optimizing compiler pays off. Modules whose tests mostly compute override this. -->
     <test.workload>${test.blockingClients} -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.workload>
     <!-- They use this instead, which depends on the tier. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <!-- The JDK that runs the tests. .ci/stage names a newer one. -->
-    <test.javaHome>${java.home}</test.javaHome>
-    <test.java>${test.javaHome}/bin/java</test.java>
     <!-- A leak's report says where the buffer was allocated. A stack trace of every later access would cost much more. -->
     <test.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</test.leaks>
     <test.hugePages />
@@ -209,11 +205,10 @@
           </configuration>
         </plugin>
         <plugin>
-          <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+          <artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <groups>${test.tags}</groups>
             <forkCount>${test.forks}</forkCount>
-            <jvm>${test.java}</jvm>
             <argLine>${test.jvmArgs}</argLine>
             <systemPropertyVariables>
               <!-- The rules name packages and classes, so ArchUnit need not read all of the JDK and Netty. -->
@@ -228,7 +223,7 @@
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
-        <plugin><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version></plugin>
+        <plugin><artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin>
           <!-- Sets lockstep.commit, unless -Dlockstep.commit is given, and stores it as a resource. Only for modules that name this plugin. -->
           <artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version><!-- 3.2.0 warns about every Maven property -->
@@ -257,9 +252,9 @@
           </executions>
         </plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.15</version></plugin>
-        <plugin><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin>
+        <plugin><artifactId>maven-source-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
         <plugin>
           <!-- Writes target/bom.json. Only for modules that name this plugin. -->
@@ -286,7 +281,8 @@
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
+                <requireJavaVersion><version>[25,)</version></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
                 <bannedDependencies>
                   <excludes>
                     <exclude>log4j:log4j</exclude>

@@ -1,7 +1,7 @@
 # Sourced by the scripts beside it, which run at the top of the repository.
 # shellcheck shell=bash
 
-readonly RELEASES_PAGE=docs/reference/releases.md
+readonly RELEASES_PAGE=docs/reference/releases.md MAVEN_RELEASE=3.10.3
 
 # Begins a step, and prints the times of the previous one. A step's own CPU time counts the processes that it has waited for.
 # That of the machine adds daemons and containers, but also the stages that run beside it.
@@ -103,9 +103,9 @@ require_conda_packages() {
 require_npm_packages() {
     local prefix=$PWD/target/tools/$1
     shift
-    command -v node >/dev/null || require_packages nodejs
+    PATH=$PWD/target/tools/node/bin:$PATH
+    node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null || { require_conda_packages node nodejs=26.10.0 && hash -r; }
     [[ $(cat "$prefix/installed" 2>/dev/null) != "$*" ]] || return 0
-    command -v npm >/dev/null || require_packages npm
     echo "installing $*"
     rm -rf "$prefix"
     mkdir -p "$prefix"
@@ -114,12 +114,11 @@ require_npm_packages() {
     echo "$*" >"$prefix/installed"
 }
 
-# Prints the home of a JDK of that major version from NEWER_JDK, /usr/lib/jvm, JAVA_HOME or target/tools.
+# Prints the home of a JDK 25 from JAVA_HOME, /usr/lib/jvm or target/tools.
 jdk_home() {
-    local home tools
-    tools=$(realpath -ms "${BASH_SOURCE[0]%/*}/../target/tools")
-    for home in "${NEWER_JDK:-}" /usr/lib/jvm/* "${JAVA_HOME:-}" "$tools/jdk$1/lib/jvm"; do
-        if [[ -x $home/bin/javac && -r $home/release ]] && grep -q "^JAVA_VERSION=\"$1[.\"]" "$home/release"; then
+    local home
+    for home in "${JAVA_HOME:-}" /usr/lib/jvm/* "$PWD/target/tools/jdk/lib/jvm"; do
+        if [[ -x $home/bin/javac ]] && grep -qs '^JAVA_VERSION="25[."]' "$home/release"; then
             echo "$home"
             return 0
         fi
@@ -127,12 +126,25 @@ jdk_home() {
     return 1
 }
 
-# Installs JDK 17 and Maven if they are missing. Exports JAVA_HOME.
-require_jdk_and_maven() {
-    jdk_home 17 >/dev/null || require_packages openjdk-17-jdk-headless
+has_maven() { mvn -B --version 2>/dev/null | grep -E 'Apache Maven (3\.[1-9][0-9]|[4-9])\.' >/dev/null; }
+
+# Debian's Maven is too old for the build, but it can download a newer one.
+install_maven() {
+    local tools=$PWD/target/tools
     command -v mvn >/dev/null || require_packages maven
-    JAVA_HOME=$(jdk_home 17) || fail "JDK 17 is missing. Install it, and set JAVA_HOME"
-    export JAVA_HOME
+    echo "installing Maven $MAVEN_RELEASE"
+    mkdir -p "$tools"
+    (cd "$tools" && mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -DoutputDirectory="$tools" \
+        "-Dartifact=org.apache.maven:apache-maven:$MAVEN_RELEASE:tar.gz:bin" && tar -xzf "apache-maven-$MAVEN_RELEASE-bin.tar.gz") \
+        >target/ci-maven.log 2>&1 || fail "could not download Maven; see target/ci-maven.log. Put Maven 3.10 or later on the PATH"
+}
+
+# Installs JDK 25 and Maven 3.10 if they are missing. Exports JAVA_HOME, and puts both on the PATH.
+require_jdk_and_maven() {
+    jdk_home >/dev/null || require_conda_packages jdk openjdk=25.0.2
+    JAVA_HOME=$(jdk_home) || fail "JDK 25 is missing. Install it, and set JAVA_HOME"
+    export JAVA_HOME PATH=$JAVA_HOME/bin:$PWD/target/tools/apache-maven-$MAVEN_RELEASE/bin:$PATH
+    has_maven || { install_maven && hash -r; }
 }
 
 # Prints the commit of each release in the table of RELEASES_PAGE, the oldest first.

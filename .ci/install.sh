@@ -1,13 +1,6 @@
 # Installs what the stages need besides Debian packages, in target. Each function returns at once if that is there already.
 # shellcheck shell=bash
 
-# Debian 12 has only JDK 17, on which DeniedUnsafeTest would be skipped.
-install_jdk25() {
-    jdk_home 25 >/dev/null && return
-    echo "Found no JDK 25 in /usr/lib/jvm. If you have one elsewhere, set NEWER_JDK to its directory."
-    require_conda_packages jdk25 openjdk=25.0.2
-}
-
 install_actionlint() { require_conda_packages actionlint actionlint=1.7.12; }
 
 install_helm() { require_conda_packages helm kubernetes-helm=4.2.0; }

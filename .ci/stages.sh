@@ -5,7 +5,7 @@ ci_stages=() release_stages=()
 declare -A summary=() needs=() tags=() inputs=()
 
 # stage ci|release NAME SUMMARY NEED...
-# A need is root, cgroup-v1, something that .ci/install.sh installs, or a Debian package. Every stage needs JDK 17 and Maven.
+# A need is root, cgroup-v1, something that .ci/install.sh installs, or a Debian package. Every stage needs JDK 25 and Maven 3.10.
 # A stage runs the function run_NAME, or the tests that tags[NAME] selects. Stages with tags share one run of Maven.
 # .ci/run leaves a stage out if it has inputs[NAME], and neither those paths, nor pom.xml, nor a test with the tag
 # that is named first in tags[NAME] has changed since the last release.
@@ -54,7 +54,7 @@ plan_stages() {
 readonly SIMULATOR_TESTS='**/sim/*Test.java' PROTOCOL_TESTS='**/ensemble/sim/*Test.java'
 readonly MIGRATION_TESTS='**/compat/migration/*Test.java'
 readonly BRIDGE=(gcc libc6-dev make librdmacm-dev libibverbs-dev)
-readonly SLOW=("${BRIDGE[@]}" git jdk25 last-release openssl procps iproute2 curl wget netcat-openbsd busybox-static)
+readonly SLOW=("${BRIDGE[@]}" git last-release openssl procps iproute2 curl wget netcat-openbsd busybox-static)
 readonly CLIENTS=(prometheus chromium krb5-kdc krb5-admin-server python3-kazoo zookeeper-bin faketime zookeeper-scripts helm chdb)
 readonly ROOT=(root "${SLOW[@]}" iptables e2fsprogs btrfs-progs)
 readonly PLATFORM=(root cgroup-v1 "${SLOW[@]}" iptables systemd-container podman runc debian-tree)
@@ -73,15 +73,15 @@ run_lint() { actionlint .github/workflows/*.yml && .ci/lint && .ci/lint --self-t
 stage ci models 'the Promela models that have changed since the last release' git gcc libc6-dev spin
 run_models() { CHANGED_SINCE=$(last_release) logged models ensemble/src/model/check.sh; }
 
-stage ci simulators "the fixed seeds of the protocol's simulator" jdk25
+stage ci simulators "the fixed seeds of the protocol's simulator"
 run_simulators() { simulate simulators '!planted' "$PROTOCOL_TESTS"; }
 
 # Most of these use one processor. After the stage above, they would leave the other one idle at the end of CI.
-stage ci server-simulators "the fixed seeds of the whole server's simulator and the crash test" jdk25
+stage ci server-simulators "the fixed seeds of the whole server's simulator and the crash test"
 run_server-simulators() { simulate server-simulators '!planted' "$SIMULATOR_TESTS" "$(excluding "$PROTOCOL_TESTS")"; }
 
 # Each planted bug loads a new copy of the classes, and drops it before the optimizing compiler pays off.
-stage ci planted-bugs 'the simulators must find bugs that are planted in the product' jdk25
+stage ci planted-bugs 'the simulators must find bugs that are planted in the product'
 run_planted-bugs() {
     simulate planted-bugs planted "$SIMULATOR_TESTS" '-Dtest.compiler=-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m'
 }
@@ -125,7 +125,7 @@ run_search() { bin/simulate.sh --search "${SEARCH_TIME:-15m}"; }
 stage release all-models 'every Promela model' gcc libc6-dev spin
 run_all-models() { logged all-models ensemble/src/model/check.sh; }
 
-stage release older-levels 'the simulators with more seeds of older feature levels' jdk25
+stage release older-levels 'the simulators with more seeds of older feature levels'
 run_older-levels() { simulate older-levels '!planted' "$SIMULATOR_TESTS" -Dsim.olderLevels=true; }
 
 stage release soak 'an hour of faults on three servers' root git iproute2 procps

@@ -48,9 +48,8 @@ find_tuning() {
             TUNING+=(-XX:Tier4InvocationThreshold=40000 -XX:Tier4MinInvocationThreshold=4800
                 -XX:Tier4CompileThreshold=120000 -XX:Tier4BackEdgeThreshold=320000)
     fi
-    # By default, an idle JVM wakes up 24 times a second to update jstat's counters and to look for unused monitors.
+    # By default, an idle JVM wakes up four times a second to look for unused monitors.
     TUNING+=(-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=1000)
-    ((JAVA_MAJOR >= 25)) || TUNING+=(-XX:PerfDataSamplingInterval=1000)
 }
 
 # users_size REGEX: prints the size in MiB that the last such flag gives, or 0 if it is missing or not decimal.
@@ -119,10 +118,8 @@ flags_allow_cache() {
 # Sets ARCHIVE_FLAGS for the best archive that works with the user's flags. False if any archive could stop the JVM.
 choose_archive() {
     ! user_sets '-X(share:on|X:(ArchiveClasses|AOT|\+AutoCreateShared))' || return 1
-    if ((JAVA_MAJOR >= 25)); then
-        # The flags for an AOT cache and those for class data sharing exclude each other.
-        ! user_sets "-Xshare|-XX:(Shared|DumpLoadedClassList|\\+RecordDynamic)|$FLAG_FILE" || return 1
-        if flags_allow_cache && find_archive cache; then return; fi
-    fi
+    # The flags for an AOT cache and those for class data sharing exclude each other.
+    ! user_sets "-Xshare|-XX:(Shared|DumpLoadedClassList|\\+RecordDynamic)|$FLAG_FILE" || return 1
+    if flags_allow_cache && find_archive cache; then return; fi
     find_archive server || :
 }

@@ -30,6 +30,8 @@ parse_restart_options() {
 }
 
 restart() {
+    # Do not stop a server that this JVM could not start again.
+    find_java
     if ! $WHEN_SAFE && ! $KEEP_CLIENTS; then
         stop || exit 1
         start

@@ -16,7 +16,7 @@ else
     java="$(command -v java || true)"
 fi
 if [[ ! -x "$java" ]]; then
-    echo "zkBench: java not found. Put JDK 17 or later on the PATH, or set JAVA_HOME." >&2
+    echo "zkBench: java not found. Put JDK 25 or later on the PATH, or set JAVA_HOME." >&2
     exit 1
 fi
 

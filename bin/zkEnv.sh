@@ -140,9 +140,9 @@ unknown() {
 # Sets JAVA to a whole path, and checks its version.
 find_java() {
     JAVA=$(command -v "$JAVA") || die 1 "Error: JAVA_HOME is not set and java could not be found in PATH." \
-        "Install a JDK 17 or later${JAVA_HOME:+: $JAVA_HOME has no bin/java}."
+        "Install a JDK 25 or later${JAVA_HOME:+: $JAVA_HOME has no bin/java}."
     java_major
-    ((JAVA_MAJOR >= 17)) || die 1 "Error: $JAVA is Java $JAVA_MAJOR; Lockstep needs 17 or later."
+    ((JAVA_MAJOR >= 25)) || die 1 "Error: $JAVA is Java $JAVA_MAJOR; Lockstep needs 25 or later. Install that, and set JAVA_HOME to it."
 }
 
 # Sets JAVA_VERSION and JAVA_MAJOR, from the release file beside the JVM where there is one: starting a JVM only to ask costs a
@@ -164,10 +164,7 @@ java_major() {
 # Sets OPENS: what LMDB's Java binding and Netty need of the JDK. The server jar's manifest carries the same for java -jar.
 find_opens() {
     OPENS=(--add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED
-        --enable-native-access=ALL-UNNAMED)
-    if ((JAVA_MAJOR >= 23)); then
-        OPENS+=(--sun-misc-unsafe-memory-access=allow)
-    fi
+        --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 }
 
 # Sets NATIVE_DIR, where 'zkServer.sh prepare' unpacks a package's native libraries. Its name changes with the jars that contain
@@ -202,23 +199,22 @@ find_archive() {
     else
         ARCHIVE_FLAGS+=("-XX:SharedArchiveFile=$ARCHIVE" -Xshare:auto)
     fi
-    ARCHIVE_FLAGS+=('-Xlog:cds*=off,class+path=off')
-    ((JAVA_MAJOR < 25)) || ARCHIVE_FLAGS+=('-Xlog:aot*=off')
+    ARCHIVE_FLAGS+=('-Xlog:cds*=off,class+path=off' '-Xlog:aot*=off')
 }
 
-# name_archive server|tools|cache: sets ARCHIVE. From JDK 25 on, the server also has an AOT cache, which adds profiles for the JIT.
+# name_archive server|tools|cache: sets ARCHIVE. The cache is the server's AOT cache, which adds profiles for the JIT.
 name_archive() {
     ARCHIVE=$SERVER_LIB/lockstep-$1-$JAVA_VERSION.jsa
     [[ $1 != cache ]] || ARCHIVE=$SERVER_LIB/lockstep-server-$JAVA_VERSION.aot
 }
 
-# Prints the checksum of ARCHIVE, because the JVM can crash on a damaged one. From JDK 25 on, adds those of the files it was made
+# Prints the checksum of ARCHIVE, because the JVM can crash on a damaged one. Adds those of the files it was made
 # from: before 25.0.4, that JVM overlooks changed jars (JDK-8377932), and would run the old classes after an upgrade.
 archive_checksums() {
     local program=cksum
     command -v cksum >/dev/null || program=md5sum
     "$program" <"$ARCHIVE"
-    ((JAVA_MAJOR < 25)) || "$program" "$(real_path "$JAVA")" "$SERVER_LIB"/{,lib/}*.jar "$CLI_JAR" || :
+    "$program" "$(real_path "$JAVA")" "$SERVER_LIB"/{,lib/}*.jar "$CLI_JAR" || :
 } 2>/dev/null
 
 # lock_sources -s|-x: takes a shared or exclusive lock on descriptor 9, where the system and the file system have such locks.

@@ -193,7 +193,7 @@ unpack_native_libraries() {
 # Without them everything works, but starts more slowly.
 make_archives() {
     [[ -w $SERVER_LIB && -z ${LOCKSTEP_SERVER_JAR:-}${LOCKSTEP_CLI_CLASSPATH:-} ]] || return 0
-    ! { find_archive server && find_archive tools && ! lacks_cache; } || return 0
+    ! { find_archive server && find_archive tools && find_archive cache; } || return 0
     unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS NOTIFY_SOCKET
     # They are renamed within one file system, so a concurrent start never maps half a file.
     new=$(mktemp -d "$SERVER_LIB/.prepare.XXXXXX") || return 0
@@ -209,8 +209,6 @@ make_archives() {
     fi
 }
 
-lacks_cache() { ((JAVA_MAJOR >= 25)) && ! find_archive cache; }
-
 # start_training LOAD_SECONDS FLAG...: sets trainer to the process id.
 start_training() {
     rm -rf "$dir/run" && mkdir "$dir/run"
@@ -221,9 +219,7 @@ start_training() {
 
 write_archives() {
     # The jar's manifest names the others. With lib/*, an image's archive would depend on the order in which the directory lists them.
-    local classpath=$SERVER_JAR
-    ((JAVA_MAJOR >= 25)) || classpath=$SERVER_CLASSPATH
-    start_training 0 "-XX:ArchiveClassesAtExit=$new/server" -XX:TieredStopAtLevel=1 -cp "$classpath"
+    start_training 0 "-XX:ArchiveClassesAtExit=$new/server" -XX:TieredStopAtLevel=1 -cp "$SERVER_JAR"
     until [[ -s $dir/run/zoo.cfg ]] || has_ended "$trainer"; do sleep 0.1; done
     # A JVM cannot write an archive while it uses one.
     name_archive tools
@@ -236,7 +232,7 @@ write_archives() {
 }
 
 write_cache() {
-    lacks_cache || return 0
+    ! find_archive cache || return 0
     # Adapters are machine code, which can crash an image that runs on another CPU than it was built on.
     local flags=("-XX:AOTConfiguration=$new/recording" -XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -cp "$SERVER_JAR")
     start_training "$TRAINING_SECONDS" "${flags[@]}" -XX:AOTMode=record

@@ -12,8 +12,6 @@
     <test.forks>3</test.forks>
     <surefire.runOrder>random</surefire.runOrder>
     <surefire.runOrder.random.seed>1</surefire.runOrder.random.seed>
-    <!-- Always the build's own JDK, so that the slow tier covers it too. -->
-    <test.java>${java.home}/bin/java</test.java>
     <!-- InProcessServer raises the level where a test asks for it. -->
     <test.leaks>-Dio.netty.leakDetection.targetRecords=0</test.leaks>
     <pulsar.version>4.2.4</pulsar.version>

@@ -87,7 +87,7 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
             <id>notices</id>
@@ -197,7 +197,7 @@
                 <configuration>
                   <doclint>all,-missing</doclint>
                   <detectOfflineLinks>false</detectOfflineLinks>
-                  <!-- On JDK 17, the text of links on these pages depends on the order in which the file system lists the sources. -->
+                  <!-- The text of links on these pages can depend on the order in which the file system lists the sources. -->
                   <noindex>true</noindex>
                   <use>false</use>
                   <!-- The default footer says "All rights reserved". -->

@@ -89,7 +89,6 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <includeScope>runtime</includeScope>
-          <silent>true</silent>
         </configuration>
         <executions>
           <execution>

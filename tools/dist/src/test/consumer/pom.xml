@@ -9,7 +9,7 @@
   <name>consumer with ${setup}</name>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <zookeeper.version>3.9.7</zookeeper.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -34,7 +34,7 @@
         <configuration><testIncludes><include>**/${tests}.java</include></testIncludes></configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+        <artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
         <configuration>
           <argLine>-XX:TieredStopAtLevel=1</argLine>
           <systemPropertyVariables>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Under systemd (systemd.sh): the Debian package with its AOT cache. /given has the package, a JDK 25, common.sh and test-classes/.
+# Under systemd (systemd.sh): the Debian package with its AOT cache. /given has the package, common.sh and test-classes/.
 # shellcheck source=common.sh
 . /given/common.sh
 readonly ADDRESS=127.0.0.1:2181 ZNODES=10000 LIB=/usr/share/lockstep/lib
@@ -18,7 +18,6 @@ serves() {
 }
 
 say install
-update-alternatives --install /usr/bin/java java /given/*/bin/java 9999
 # The service's user must be able to read what a cautious root writes.
 (umask 077 && dpkg --install /given/lockstep_*.deb)
 cache=$(compgen -G "$LIB/lockstep-server-*.aot")

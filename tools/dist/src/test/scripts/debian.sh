@@ -181,4 +181,24 @@ dpkg --install --force-confold /given/lockstep_*.deb
 [[ $(property ActiveState) == active ]]
 run_java Load verify $ADDRESS /before $ZNODES
 purge
+
+say upgrade from the last release on Java 17
+dpkg --install /given/last-release.deb
+echo "JAVA_HOME=$(compgen -G '/usr/lib/jvm/java-17-openjdk-*')" >>/etc/lockstep/zookeeper-env.sh
+configure
+systemctl enable --now lockstep
+[[ $(run_java Load write $ADDRESS /before $ZNODES) == "$ZNODES" ]]
+start_clients $ADDRESS
+old=$(property MainPID)
+dpkg --install --force-confold /given/lockstep_*.deb &>/given/upgrade
+grep 'is Java 17; Lockstep needs 25' /given/upgrade
+grep 'was not restarted' /given/upgrade
+if zkServer.sh restart --keep-clients; then fail "the restart was not refused"; fi
+await_writes
+((DISCONNECTIONS == 0 && $(property MainPID) == old))
+sed -i '$d' /etc/lockstep/zookeeper-env.sh
+keep_clients
+stop_clients
+run_java Load verify $ADDRESS /before $ZNODES
+purge
 say nothing is left

@@ -2,7 +2,6 @@ package org.lockstep.testing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.Main;
 import org.lockstep.server.doctor.Doctor;
 
-/** A JVM that denies memory access through sun.misc.Unsafe. The slow tier runs this module on JDK 25. */
+/** A JVM that denies memory access through sun.misc.Unsafe. */
 @Tag("slow")
 class DeniedUnsafeTest {
     @TempDir
@@ -43,7 +42,6 @@ class DeniedUnsafeTest {
     }
 
     private void assertNamesTheFlag(Class<?> main, int exitCode, String prefix) throws Exception {
-        assumeTrue(Runtime.version().feature() >= 23, "older JDKs lack the flag");
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--sun-misc-unsafe-memory-access=deny",

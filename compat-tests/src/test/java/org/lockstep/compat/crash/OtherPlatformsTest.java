@@ -139,7 +139,7 @@ class OtherPlatformsTest {
     @Test
     void aServerRunsOnArm64() throws Exception {
         String replaceJava =
-                "shift; exec qemu-aarch64 -L \"$0\" \"$0\"/usr/lib/jvm/java-17-openjdk-arm64/bin/java \"$@\"";
+                "shift; exec qemu-aarch64 -L \"$0\" \"$0\"/usr/lib/jvm/java-25-openjdk-arm64/bin/java \"$@\"";
         ServerOptions options = new ServerOptions(scratch)
                 .set("checkpointBytes", "1m")
                 .commandPrefix(List.of("sh", "-c", replaceJava, ARM64_ROOT.toString()));

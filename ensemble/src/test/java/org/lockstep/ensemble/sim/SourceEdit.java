@@ -73,18 +73,8 @@ public record SourceEdit(Path file, String original, String replacement) {
         if (classPath == null) {
             classPath = compiler.getStandardFileManager(null, null, null);
         }
-        // With --release, a newer JDK would index its archive of old APIs for every call.
         List<String> options = List.of(
-                "-source",
-                "17",
-                "-target",
-                "17",
-                "-proc:none",
-                "-nowarn",
-                "-Xlint:-options",
-                "-XDstringConcat=inline",
-                "-cp",
-                System.getProperty("java.class.path"));
+                "-proc:none", "-nowarn", "-XDstringConcat=inline", "-cp", System.getProperty("java.class.path"));
         if (!compiler.getTask(null, writingTo(classes, classPath), null, options, null, units)
                 .call()) {
             throw new IllegalStateException(sources.keySet() + " do not compile with the fault planted");

@@ -66,6 +66,7 @@ public final class Bridge {
         }
     }
 
+    @SuppressWarnings("restricted")
     private static void load(Path file) throws RdmaUnavailableException {
         try {
             System.load(file.toAbsolutePath().toString());

@@ -4,7 +4,7 @@ import java.lang.reflect.Field;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** {@code sun.misc.Unsafe}, which LMDB's Java binding needs, and which Java 23 and later can deny. */
+/** {@code sun.misc.Unsafe}, which LMDB's Java binding needs, and which a JVM flag can deny. */
 @NullMarked
 public final class UnsafeAccess {
     private UnsafeAccess() {}

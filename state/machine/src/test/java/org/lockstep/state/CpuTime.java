@@ -33,7 +33,7 @@ public final class CpuTime {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         while (thread.isAlive()) {
             thread.join(LOOK_MILLIS);
-            if (threads.getThreadCpuTime(thread.getId()) > TimeUnit.SECONDS.toNanos(seconds)) {
+            if (threads.getThreadCpuTime(thread.threadId()) > TimeUnit.SECONDS.toNanos(seconds)) {
                 fail("after " + seconds + " s of a processor's time it is still at " + Arrays.toString(thread.getStackTrace()));
             }
         }

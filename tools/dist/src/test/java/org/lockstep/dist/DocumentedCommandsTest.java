@@ -90,8 +90,6 @@ class DocumentedCommandsTest {
         List<String> script = new ArrayList<>();
         if (checkout.equals(Build.ROOT)) {
             script.add("export MAVEN_OPTS=\"$MAVEN_OPTS -Dlockstep.precompiled=true -Dlockstep.noArchives=true\"");
-            // Surefire names the newer JDK here. The package would train an AOT cache, as the clone and the image do.
-            script.add("unset JAVA_HOME");
         }
         String section = null;
         for (ManualPage.Line command : ManualPage.read(page).commands()) {

@@ -64,10 +64,7 @@ class PrepareTest {
     @Tag("release")
     @Tag("platform")
     void theSystemdServiceRunsFromTheAotCache() throws Exception {
-        String findJdk = Commands.changeDirectory(Build.ROOT) + " && . .ci/common.sh && jdk_home 25";
-        Path jdk = Path.of(Commands.succeed(List.of("bash", "-c", findJdk)).strip());
-        String output = Commands.underSystemd(
-                "debian-aot.sh", Build.DEB, Build.DIST.resolve("target/test-classes"), jdk.toRealPath());
+        String output = Commands.underSystemd("debian-aot.sh", Build.DEB, Build.DIST.resolve("target/test-classes"));
         assertTrue(output.contains("== nothing is left"), output);
     }
 
