@@ -283,6 +283,7 @@ class ServerErrorsTest {
 
     private End run(String... arguments) throws Exception {
         List<String> flags = List.of("-XX:TieredStopAtLevel=1", "-Xmx128m",
+                "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
                 "--add-opens", "java.base/java.nio=ALL-UNNAMED", "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED");
         List<String> command = FastStart.ofTestClasses().command(flags, "org.lockstep.server.Main", arguments);
         Path errors = directory.resolve("stderr.txt");
@@ -294,9 +295,7 @@ class ServerErrorsTest {
         } finally {
             process.destroyForcibly();
         }
-        // A JVM newer than 17 warns about libraries that the server uses.
-        return new End(process.exitValue(),
-                Files.readAllLines(errors).stream().filter(line -> !line.startsWith("WARNING:")).toList());
+        return new End(process.exitValue(), Files.readAllLines(errors));
     }
 
     private Map<String, Long> checksums() throws IOException {

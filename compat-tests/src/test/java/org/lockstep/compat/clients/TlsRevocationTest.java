@@ -13,6 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.lockstep.compat.servers.Command;
 import org.lockstep.wire.door.FreePorts;
 
@@ -34,9 +36,12 @@ class TlsRevocationTest {
         });
     }
 
-    @Test
-    void revokedByAList() throws Exception {
-        try (TlsServer server = new TlsServer(directory.resolve("server"), "pem", options -> options.set("ssl.crl", "true"))) {
+    /** The JDK lets a client resume its session for a second. */
+    @ParameterizedTest
+    @CsvSource({"OPENSSL, 0", "JDK, 1500"})
+    void revokedByAList(String provider, int resumableMillis) throws Exception {
+        try (TlsServer server = new TlsServer(directory.resolve("server"), "pem",
+                options -> options.set("ssl.crl", "true").set("ssl.sslProvider", provider))) {
             RevocationServer lists = RevocationServer.getInstance();
             lists.register(server.keys.authority());
             X509Bundle good = issue(server, lists, "CN=good");
@@ -49,6 +54,7 @@ class TlsRevocationTest {
             for (String version : List.of("-tls1_2", "-tls1_3")) {
                 String session = directory.resolve("session" + version).toString();
                 assertTrue(server.askAs(good, version, "-sess_out", session).contains("Mode: standalone"));
+                Thread.sleep(resumableMillis);
                 assertFalse(server.openssl("srvr", version, "-sess_in", session).contains("Mode: "), "resumed, and not looked up");
             }
         }
