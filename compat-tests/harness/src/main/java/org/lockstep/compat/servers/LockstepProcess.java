@@ -26,6 +26,7 @@ public final class LockstepProcess extends ServerProcess {
     @Override
     protected List<String> requiredJvmFlags() {
         List<String> flags = new ArrayList<>(List.of(
+                "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
                 "--add-opens", "java.base/java.nio=ALL-UNNAMED",
                 "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED"));
         boolean isThisBuild = options().lockstepJars() == null;

@@ -56,6 +56,7 @@ final class TrialServer extends ServerProcess {
             peers.add(HOST + ":" + FreePorts.next() + ":" + FreePorts.next());
         }
         return List.of(
+                "--enable-native-access=ALL-UNNAMED",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                 "-D" + PEERS + "=" + String.join(",", peers));
