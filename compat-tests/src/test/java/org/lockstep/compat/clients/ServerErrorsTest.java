@@ -282,9 +282,7 @@ class ServerErrorsTest {
     }
 
     private End run(String... arguments) throws Exception {
-        List<String> flags = List.of("-XX:TieredStopAtLevel=1", "-Xmx128m",
-                "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
-                "--add-opens", "java.base/java.nio=ALL-UNNAMED", "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED");
+        List<String> flags = Stream.concat(Stream.of("-XX:TieredStopAtLevel=1", "-Xmx128m"), LockstepProcess.JDK_ACCESS.stream()).toList();
         List<String> command = FastStart.ofTestClasses().command(flags, "org.lockstep.server.Main", arguments);
         Path errors = directory.resolve("stderr.txt");
         Process process = new ProcessBuilder(command)

@@ -55,11 +55,9 @@ final class TrialServer extends ServerProcess {
         for (int i = 0; i < MEMBERS; i++) {
             peers.add(HOST + ":" + FreePorts.next() + ":" + FreePorts.next());
         }
-        return List.of(
-                "--enable-native-access=ALL-UNNAMED",
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                "-D" + PEERS + "=" + String.join(",", peers));
+        List<String> flags = new ArrayList<>(LockstepProcess.JDK_ACCESS);
+        flags.add("-D" + PEERS + "=" + String.join(",", peers));
+        return flags;
     }
 
     @Override
