@@ -53,9 +53,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <netty.version>4.2.22.Final</netty.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
-    <!-- For lmdbjava, and for tests that read our classes. The version that lmdbjava names cannot read those of Java 25. -->
-    <asm.version>9.11.1</asm.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
     <metrics.version>4.2.40</metrics.version>
     <jackson.version>2.23.1</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -156,7 +154,6 @@
         </exclusions>
       </dependency>
       <dependency><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId><version>${lmdbjava.version}</version></dependency>
-      <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-bom</artifactId><version>${asm.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${metrics.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>

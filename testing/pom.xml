@@ -12,7 +12,7 @@
     <!-- The oldest that users may have: what is built against it runs on the later ones. -->
     <junit.version>5.13.4</junit.version>
     <!-- The version that lmdbjava brings. The build fails if this one is older. -->
-    <jffi.version>1.3.14</jffi.version>
+    <jffi.version>1.4.7</jffi.version>
   </properties>
 
   <dependencies>

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import org.lockstep.directory.DirectoryReplacement;
-import org.lockstep.files.LmdbLibrary;
 import org.lockstep.server.StartException;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
@@ -15,10 +14,6 @@ import org.lockstep.server.config.ServerConfig;
 /** One server of this process, which may be stopped and started again on the same port and data. Not thread-safe. */
 final class Node {
     static final String HOST = "127.0.0.1";
-
-    static {
-        LmdbLibrary.selectBuild();
-    }
 
     private final Path directory;
     private final Properties settings = new Properties();

@@ -197,10 +197,10 @@ class DiskImagesTest {
             return 0;
         }
         try (Env<ByteBuffer> env = LmdbWriter.open(file)) {
-            if (env.getDbiNames().isEmpty()) {
+            if (env.dbiNames().isEmpty()) {
                 return 0;
             }
-            Dbi<ByteBuffer> numbers = env.openDbi(LmdbWriter.DATABASE);
+            Dbi<ByteBuffer> numbers = env.dbiBuilder().name(LmdbWriter.DATABASE).defaultComparator().open();
             long count = 0;
             try (Txn<ByteBuffer> txn = env.txnRead(); CursorIterable<ByteBuffer> all = numbers.iterate(txn)) {
                 for (CursorIterable.KeyVal<ByteBuffer> entry : all) {

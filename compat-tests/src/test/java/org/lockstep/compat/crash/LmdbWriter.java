@@ -19,14 +19,14 @@ final class LmdbWriter {
     private LmdbWriter() {}
 
     static Env<ByteBuffer> open(Path file) {
-        return Env.create().setMapSize(MAP_BYTES).setMaxDbs(1).open(file.toFile(), EnvFlags.MDB_NOSUBDIR);
+        return Env.builder().mapSize(MAP_BYTES).maxDbs(1).flags(EnvFlags.MDB_NOSUBDIR).open(file);
     }
 
     /** Arguments: the file, the number of commits. */
     public static void main(String[] args) throws IOException {
         int commits = Integer.parseInt(args[1]);
         try (Env<ByteBuffer> env = open(Path.of(args[0]))) {
-            Dbi<ByteBuffer> numbers = env.openDbi(DATABASE, DbiFlags.MDB_CREATE);
+            Dbi<ByteBuffer> numbers = env.dbiBuilder().name(DATABASE).defaultComparator().flags(DbiFlags.MDB_CREATE).open();
             for (int i = 0; i < commits; i++) {
                 try (Txn<ByteBuffer> txn = env.txnWrite()) {
                     numbers.put(txn, direct("%06d".formatted(i)), direct(("value " + i + " ").repeat(1 + i % 100)));

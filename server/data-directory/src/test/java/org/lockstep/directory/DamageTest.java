@@ -266,9 +266,9 @@ class DamageTest {
     void anEnvironmentOfAnotherProgramIsRefused() throws IOException {
         openDirectory(dataDir).close();
         Files.delete(file("log.mdb"));
-        try (Env<ByteBuffer> env = Env.create().setMapSize(1 << 20).setMaxDbs(2)
-                .open(file("log.mdb").toFile(), EnvFlags.MDB_NOSUBDIR)) {
-            Dbi<ByteBuffer> main = env.openDbi((byte[]) null);
+        try (Env<ByteBuffer> env = Env.builder().mapSize(1 << 20).maxDbs(2)
+                .flags(EnvFlags.MDB_NOSUBDIR).open(file("log.mdb"))) {
+            Dbi<ByteBuffer> main = env.dbiBuilder().unnamed().defaultComparator().open();
             try (Txn<ByteBuffer> txn = env.txnWrite()) {
                 ByteBuffer word = ByteBuffer.allocateDirect(4).put(utf8("word")).flip();
                 main.put(txn, word, word);

@@ -60,7 +60,7 @@ public final class LmdbEnv implements AutoCloseable {
         LmdbEnv made = openChecked(file, mapBytes);
         try {
             for (String table : tables) {
-                made.env.openDbi(table, DbiFlags.MDB_CREATE);
+                made.createTable(table);
             }
             return made;
         } catch (LmdbException e) {
@@ -88,8 +88,8 @@ public final class LmdbEnv implements AutoCloseable {
     private static LmdbEnv openChecked(Path file, long mapBytes, EnvFlags... flags) {
         NativeLibrary.load(file.toAbsolutePath().getParent());
         try {
-            Env.Builder<ByteBuffer> builder = Env.create().setMapSize(mapBytes).setMaxDbs(TABLES_MAX).setMaxReaders(READERS_MAX);
-            return new LmdbEnv(file, GuardedFiles.open(file, () -> builder.open(file.toFile(), flags), Env::close), mapBytes);
+            Env.Builder<ByteBuffer> builder = Env.builder().mapSize(mapBytes).maxDbs(TABLES_MAX).maxReaders(READERS_MAX).flags(flags);
+            return new LmdbEnv(file, GuardedFiles.open(file, () -> builder.open(file), Env::close), mapBytes);
         } catch (LmdbException e) {
             throw unusable(file, e);
         } catch (IOException e) {
@@ -112,7 +112,7 @@ public final class LmdbEnv implements AutoCloseable {
     /** The table of that name, which every file of this format has. Not within a transaction: it makes one of its own. */
     public Dbi<ByteBuffer> table(String name) {
         try {
-            return env.openDbi(name);
+            return openTable(name);
         } catch (Dbi.KeyNotFoundException e) {
             throw MetaPages.damaged(file, "its table " + name + " is missing");
         } catch (LmdbException e) {
@@ -122,7 +122,7 @@ public final class LmdbEnv implements AutoCloseable {
 
     public boolean hasTable(String name) {
         try {
-            env.openDbi(name);
+            openTable(name);
             return true;
         } catch (Dbi.KeyNotFoundException e) {
             return false;
@@ -131,7 +131,11 @@ public final class LmdbEnv implements AutoCloseable {
 
     /** As {@link #table}, but creates a missing table, in a commit of its own. */
     public Dbi<ByteBuffer> createTable(String name) {
-        return env.openDbi(name, DbiFlags.MDB_CREATE);
+        return openTable(name, DbiFlags.MDB_CREATE);
+    }
+
+    private Dbi<ByteBuffer> openTable(String name, DbiFlags... flags) {
+        return env.dbiBuilder().name(name).defaultComparator().flags(flags).open();
     }
 
     public Txn<ByteBuffer> write() {

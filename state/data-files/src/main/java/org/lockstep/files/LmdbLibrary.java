@@ -18,7 +18,6 @@ public final class LmdbLibrary {
      */
     public static void load() {
         try {
-            selectBuild();
             NativeLibrary.loadIfPossible();
         } catch (DataDirectoryException e) {
             return;
@@ -31,27 +30,27 @@ public final class LmdbLibrary {
      * @throws DataDirectoryException if it cannot be loaded
      */
     public static void require(Path fallback) {
-        selectBuild();
         NativeLibrary.load(fallback);
     }
 
     /**
-     * Makes lmdbjava use its musl build in a JVM that runs on musl, as on Alpine. Left alone, it takes the glibc build on every
-     * Linux. Call this before the first use of LMDB. A build chosen by lmdbjava's system properties takes precedence.
+     * Chooses between lmdbjava's builds for glibc and musl. Its own check fails if the name of a mapped file is not valid UTF-8.
+     * A build chosen by lmdbjava's system properties takes precedence.
      */
     public static void selectBuild() {
-        muslBuild(memoryMap(), System.getProperty("os.arch"))
+        linuxBuild(memoryMap(), System.getProperty("os.arch"))
                 .ifPresent(resource -> System.getProperties().putIfAbsent(TargetName.LMDB_EMBEDDED_LIB_PROP, resource));
     }
 
-    /** The resource with the musl build for {@code arch}; empty if the process with this memory map does not run on musl. */
-    static Optional<String> muslBuild(String memoryMap, String arch) {
-        String machine = arch.equals("amd64") ? "x86_64" : arch;
-        if (!memoryMap.contains("/ld-musl-" + machine + ".so")) {
+    /** The resource with the build for {@code arch} and the C library in this memory map; empty without a memory map. */
+    static Optional<String> linuxBuild(String memoryMap, String arch) {
+        if (memoryMap.isEmpty()) {
             return Optional.empty();
         }
+        String machine = arch.equals("amd64") ? "x86_64" : arch;
+        String libc = memoryMap.contains("/ld-musl-" + machine + ".so") ? "musl" : "gnu";
         // The package has another name in the shaded test library.
-        return Optional.of(TargetName.class.getPackageName().replace('.', '/') + "/native/" + machine + "-linux-musl.so");
+        return Optional.of(TargetName.class.getPackageName().replace('.', '/') + "/native/" + machine + "-linux-" + libc + ".so");
     }
 
     private static String memoryMap() {

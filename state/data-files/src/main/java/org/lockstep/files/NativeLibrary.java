@@ -30,6 +30,7 @@ final class NativeLibrary {
         if (loaded) {
             return;
         }
+        LmdbLibrary.selectBuild();
         Optional<Path> installed = NativeDirectory.installed(NativeDirectory.LMDB);
         installed.ifPresent(file -> System.getProperties().putIfAbsent(TargetName.LMDB_NATIVE_LIB_PROP, file.toString()));
         List<Path> parents = Stream.of(NativeDirectory.temporary(), fallback).distinct().toList();

@@ -29,15 +29,19 @@ class OtherSystemsTest {
     @CsvSource({"amd64, x86_64", "aarch64, aarch64"})
     void muslGetsABuildThatLmdbjavaContains(String arch, String machine) {
         String memoryMap = MAPPING + "/lib/ld-musl-" + machine + ".so.1\n";
-        String resource = LmdbLibrary.muslBuild(memoryMap, arch).orElseThrow();
+        String resource = LmdbLibrary.linuxBuild(memoryMap, arch).orElseThrow();
         assertEquals("org/lmdbjava/native/" + machine + "-linux-musl.so", resource);
         assertNotNull(getClass().getClassLoader().getResource(resource));
     }
 
     @Test
-    void otherSystemsKeepTheDefaultBuild() {
+    void glibcIsNotLeftToLmdbjavasOwnCheck() {
         String glibc = MAPPING + "/usr/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2\n";
-        assertEquals(Optional.empty(), LmdbLibrary.muslBuild(glibc, "amd64"));
-        assertEquals(Optional.empty(), LmdbLibrary.muslBuild("", "aarch64"));
+        assertEquals(Optional.of("org/lmdbjava/native/x86_64-linux-gnu.so"), LmdbLibrary.linuxBuild(glibc, "amd64"));
+    }
+
+    @Test
+    void otherSystemsKeepTheDefaultBuild() {
+        assertEquals(Optional.empty(), LmdbLibrary.linuxBuild("", "aarch64"));
     }
 }

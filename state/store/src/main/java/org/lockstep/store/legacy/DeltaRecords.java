@@ -26,7 +26,6 @@ final class DeltaRecords {
     private static final int RUN_FLAG_AT = 4;
     private static final int KEY_LENGTH_AT = 5;
     private static final int HEADER_BYTES = 7;
-    private static final PutFlags[] APPEND = {PutFlags.MDB_APPEND};
 
     private final Path file;
     private final CRC32C crc = new CRC32C();
@@ -59,7 +58,7 @@ final class DeltaRecords {
         }
         setKey(table, position);
         out.flip().putInt(0, checksum(out));
-        if (!table.dbi().put(txn, key, out, APPEND)) {
+        if (!table.dbi().put(txn, key, out, PutFlags.MDB_APPEND)) {
             throw damaged("has entries beyond its end");
         }
     }

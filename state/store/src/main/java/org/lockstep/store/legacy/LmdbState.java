@@ -384,6 +384,7 @@ public final class LmdbState implements Store {
     }
 
     private void closeReadTxn() {
+        reader.close();
         if (readTxn != null) {
             readTxn.close();
             readTxn = null;
@@ -603,7 +604,6 @@ public final class LmdbState implements Store {
     public void close() {
         synchronized (readLock) {
             endReaders();
-            reader.close();
             closeReadTxn();
             env.close();
         }

@@ -76,7 +76,7 @@ public final class StateExport implements OutgoingState {
         for (Dbi<ByteBuffer> each : tables) {
             count += each.stat(txn).entries;
         }
-        header = new StateChunks.Header(diskId, txn.getId(), count, mark);
+        header = new StateChunks.Header(diskId, txn.id(), count, mark);
     }
 
     /** Starts after this key of this table, or with the table's first key if it is null. Only before the first chunk. */

@@ -65,7 +65,7 @@ final class StateReader implements AutoCloseable {
 
     /** To be called when the transaction of the following reads has begun, or was renewed. */
     void begin(Txn<ByteBuffer> txn, FreePages newestFreePages, Deltas stored, LargeValues large) {
-        leaves.setFreePages(newestFreePages.ofCommit(txn.getId()));
+        leaves.setFreePages(newestFreePages.ofCommit(txn.id()));
         deltas.begin(txn, stored);
         largeValues.begin(txn, large);
         gaps.clear();
@@ -207,7 +207,7 @@ final class StateReader implements AutoCloseable {
         return key;
     }
 
-    /** Before the environment is closed. */
+    /** Call this before the transaction is closed. The reader can then begin another. */
     @Override
     public void close() {
         if (probe != null) {

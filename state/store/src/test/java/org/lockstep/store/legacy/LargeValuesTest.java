@@ -298,7 +298,7 @@ class LargeValuesTest {
         long[] id = new long[1];
         withFile(env -> {
             try (Txn<ByteBuffer> txn = env.read()) {
-                id[0] = txn.getId();
+                id[0] = txn.id();
             }
         });
         return id[0];

@@ -234,6 +234,20 @@ class LmdbStateTest {
         }
     }
 
+    /** A search for a missing znode leaves a cursor, which must not outlive the transaction that the growth ends. */
+    @Test
+    void closesAfterItsMapHasGrown() {
+        StorageOptions tiny = new StorageOptions(256 << 10, 256 << 10, 256 << 10, 0);
+        try (LmdbState state = LmdbState.open(directory, tiny)) {
+            state.write(new MapCheckpoint("m0").node("/first", node(1, null)));
+            assertNull(state.find("/missing"));
+            state.write(new MapCheckpoint("m1").node("/big", node(1, new byte[900_000])));
+        }
+        try (LmdbState state = LmdbState.open(directory, tiny)) {
+            assertEquals(900_000, state.find("/big").data.length);
+        }
+    }
+
     @Test
     void snapshotsAndExportsPinItWhileTheyAreOpen() {
         try (LmdbState state = open()) {
