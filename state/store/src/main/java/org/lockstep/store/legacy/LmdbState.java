@@ -11,6 +11,7 @@ import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Env;
@@ -312,6 +313,7 @@ public final class LmdbState implements Store {
         }
         // What the binding throws by itself, that the file is closed say, tells nothing about the file.
         boolean ofFile = failure instanceof LmdbNativeException && !(failure instanceof Env.ReadersFullException)
+                || isImpossibleLength(failure)
                 || failure instanceof InternalError; // the JVM's report of an access beyond the end of the mapped file
         RuntimeException e = ofFile ? unreadable(env.file(), failure) : (RuntimeException) failure;
         if (e instanceof DataDirectoryException damage && damage.isDamage()) {
@@ -321,6 +323,11 @@ public final class LmdbState implements Store {
             suspect(e); // a damaged length causes these
         }
         return e;
+    }
+
+    /** lmdbjava has no exception class for a stored length above 2 GiB, which only damage can cause. */
+    private static boolean isImpossibleLength(Throwable failure) {
+        return failure instanceof LmdbException && String.valueOf(failure.getMessage()).endsWith("the largest possible Java buffer");
     }
 
     /** The mark of the last checkpoint; null when there has been none. */
@@ -495,8 +502,7 @@ public final class LmdbState implements Store {
      * @param growthBytesMax by how much the file may grow before the export is ended
      */
     public StateExport export(int chunkBytes, long growthBytesMax) {
-        synchronized (readLock) {
-            Txn<ByteBuffer> txn = env.read();
+        return openReader(txn -> {
             byte[] mark = system.get(txn, MARK);
             if (mark == null) {
                 txn.close();
@@ -510,7 +516,20 @@ public final class LmdbState implements Store {
                     liveBytes());
             exports.add(made[0]);
             return made[0];
-        }
+        });
+    }
+
+    /** Gives a new transaction to a reader that keeps it. If that fails, it is closed, or the file could never be. */
+    private <T> T openReader(Function<Txn<ByteBuffer>, T> opening) {
+        return read(() -> {
+            Txn<ByteBuffer> txn = env.read();
+            try {
+                return opening.apply(txn);
+            } catch (RuntimeException | Error e) {
+                txn.close();
+                throw e;
+            }
+        });
     }
 
     /** No reader is worth more than half of the free disk space. */
@@ -524,11 +543,11 @@ public final class LmdbState implements Store {
      * @param growthBytesMax by how much the file may grow before the view is ended
      */
     public Snapshot snapshot(long growthBytesMax) {
-        synchronized (readLock) {
-            Snapshot snapshot = new Snapshot(env.read(), usedBytesMax(growthBytesMax));
+        return openReader(txn -> {
+            Snapshot snapshot = new Snapshot(txn, usedBytesMax(growthBytesMax));
             snapshots.add(snapshot);
             return snapshot;
-        }
+        });
     }
 
     /**
