@@ -184,7 +184,8 @@ purge
 
 say upgrade from the last release on Java 17
 dpkg --install /given/last-release.deb
-echo "JAVA_HOME=$(compgen -G '/usr/lib/jvm/java-17-openjdk-*')" >>/etc/lockstep/zookeeper-env.sh
+old_java=JAVA_HOME=$(compgen -G '/usr/lib/jvm/java-17-openjdk-*')
+echo "$old_java" >>/etc/lockstep/zookeeper-env.sh
 configure
 systemctl enable --now lockstep
 [[ $(run_java Load write $ADDRESS /before $ZNODES) == "$ZNODES" ]]
@@ -194,9 +195,17 @@ dpkg --install --force-confold /given/lockstep_*.deb &>/given/upgrade
 grep 'is Java 17; Lockstep needs 25' /given/upgrade
 grep 'was not restarted' /given/upgrade
 if zkServer.sh restart --keep-clients; then fail "the restart was not refused"; fi
+sed -i '$d' /etc/lockstep/zookeeper-env.sh
+drop_in=/run/systemd/system/lockstep.service.d/java.conf
+mkdir -p ${drop_in%/*}
+printf '[Service]\nEnvironment=%s\n' "$old_java" >$drop_in
+systemctl daemon-reload
+dpkg --install --force-confold /given/lockstep_*.deb &>/given/upgrade
+grep 'is Java 17; Lockstep needs 25' /given/upgrade
 await_writes
 ((DISCONNECTIONS == 0 && $(property MainPID) == old))
-sed -i '$d' /etc/lockstep/zookeeper-env.sh
+rm $drop_in
+systemctl daemon-reload
 keep_clients
 stop_clients
 run_java Load verify $ADDRESS /before $ZNODES

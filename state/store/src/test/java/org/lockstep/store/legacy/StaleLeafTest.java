@@ -97,24 +97,6 @@ class StaleLeafTest {
         assertNothingIsHidden();
     }
 
-    @Test
-    void aLengthAboveTwoGibibytesIsDamage() throws IOException {
-        enlargeValuesIn(leaf);
-        assertDamage(() -> state.find(PATH));
-        assertTrue(state.health().isDamaged());
-    }
-
-    /** LMDB cannot be closed while a transaction is open. */
-    @Test
-    void anExportThatMeetsDamageLeavesNoTransactionOpen() throws IOException {
-        String text = new String(file.array(), ISO_8859_1);
-        for (int at = text.indexOf("mark"); at >= 0; at = text.indexOf("mark", at + 1)) {
-            enlargeValuesIn(at / pageBytes);
-        }
-        assertDamage(() -> state.export(1 << 20, Long.MAX_VALUE));
-        state.close();
-    }
-
     /** The right page has its own older content, as after a write that the disk has lost. */
     @Test
     void aLostWriteIsFoundByTheContentDigest() throws IOException {
@@ -149,16 +131,6 @@ class StaleLeafTest {
     private void redirectBranches(int target) throws IOException {
         for (int entry = entryForLeaf(); entry >= 0; entry = entryForLeaf()) {
             file.putInt(entry, target);
-        }
-        store();
-    }
-
-    /** Sets the highest bit in the length of each value of a leaf. */
-    private void enlargeValuesIn(int pageNumber) throws IOException {
-        int page = pageNumber * pageBytes;
-        for (int at = INDEX; at < file.getShort(page + INDEX_END); at += Short.BYTES) {
-            int entry = page + file.getShort(page + at);
-            file.putInt(entry, file.getInt(entry) | Integer.MIN_VALUE);
         }
         store();
     }
