@@ -332,7 +332,7 @@ public final class DiskLog implements AutoCloseable {
             }
             return reader.apply(txn);
         } catch (LmdbException e) {
-            throw env.failed("read", e);
+            throw readFailure(e);
         } finally {
             lock.readLock().unlock();
         }
@@ -343,8 +343,12 @@ public final class DiskLog implements AutoCloseable {
         try (Txn<ByteBuffer> txn = env.read()) {
             change.run(txn);
         } catch (LmdbException e) {
-            throw env.failed("read", e);
+            throw readFailure(e);
         }
+    }
+
+    private RuntimeException readFailure(LmdbException e) {
+        return LmdbEnv.isImpossibleLength(e) ? Damage.ofLog(env.file(), "a value has an invalid length") : env.failed("read", e);
     }
 
     private void note() {

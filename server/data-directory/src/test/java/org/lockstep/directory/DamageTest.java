@@ -42,6 +42,7 @@ import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.log.order.LmdbLogTest;
 import org.lockstep.state.StateBase.Table;
+import org.lockstep.store.DamagedLengths;
 import org.lockstep.store.StoreFixtures;
 import org.lockstep.store.legacy.LmdbState;
 
@@ -179,6 +180,17 @@ class DamageTest {
         assertTrue(failure.getMessage().contains("log.mdb") && failure.getMessage().contains("slot 1/7.0"), failure.getMessage());
         assertFalse(failure.getMessage().contains("\n"));
         assertArrayEquals(flipped, Files.readAllBytes(file("log.mdb")));
+    }
+
+    @Test
+    void anImpossibleLengthInAnOpenLogIsDamage() throws IOException {
+        Slot marked = slot(at(1, 0), 100);
+        try (DataDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC)) {
+            log.secure(List.of(marked));
+            log.flushAll();
+            DamagedLengths.enlargeAround(file("log.mdb"), marked.payload());
+            assertThrows(LogDamagedException.class, () -> slotsAfter(log, Position.START));
+        }
     }
 
     /** A small state is checked when it is opened; in a large one a damaged node is found when it is read. */

@@ -210,6 +210,11 @@ public final class LmdbEnv implements AutoCloseable {
         return stat.branchPages + stat.leafPages + stat.overflowPages;
     }
 
+    /** lmdbjava has no exception class for a stored length above 2 GiB, which only damage can cause. */
+    public static boolean isImpossibleLength(Throwable failure) {
+        return failure instanceof LmdbException && String.valueOf(failure.getMessage()).endsWith("the largest possible Java buffer");
+    }
+
     /** The failure of a write or a flush: what, where, and what to do. */
     public LogFailedException failed(String doing, Throwable cause) {
         return failed(file, doing, cause);

@@ -313,7 +313,7 @@ public final class LmdbState implements Store {
         }
         // What the binding throws by itself, that the file is closed say, tells nothing about the file.
         boolean ofFile = failure instanceof LmdbNativeException && !(failure instanceof Env.ReadersFullException)
-                || isImpossibleLength(failure)
+                || LmdbEnv.isImpossibleLength(failure)
                 || failure instanceof InternalError; // the JVM's report of an access beyond the end of the mapped file
         RuntimeException e = ofFile ? unreadable(env.file(), failure) : (RuntimeException) failure;
         if (e instanceof DataDirectoryException damage && damage.isDamage()) {
@@ -323,11 +323,6 @@ public final class LmdbState implements Store {
             suspect(e); // a damaged length causes these
         }
         return e;
-    }
-
-    /** lmdbjava has no exception class for a stored length above 2 GiB, which only damage can cause. */
-    private static boolean isImpossibleLength(Throwable failure) {
-        return failure instanceof LmdbException && String.valueOf(failure.getMessage()).endsWith("the largest possible Java buffer");
     }
 
     /** The mark of the last checkpoint; null when there has been none. */
@@ -450,7 +445,7 @@ public final class LmdbState implements Store {
             writeFailure = told(e);
             throw writeFailure;
         } catch (LmdbException e) {
-            writeFailure = env.failed("write a checkpoint to", e);
+            writeFailure = LmdbEnv.isImpossibleLength(e) ? told(e) : env.failed("write a checkpoint to", e);
             throw writeFailure;
         }
         usedBytes = env.usedBytes();

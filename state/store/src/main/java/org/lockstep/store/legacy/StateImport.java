@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
@@ -90,6 +91,11 @@ public final class StateImport implements ReceivedState {
             }
         } catch (DataDirectoryException e) {
             return null; // half made, or damaged: of no use
+        } catch (LmdbException e) {
+            if (LmdbEnv.isImpossibleLength(e)) {
+                return null;
+            }
+            throw e;
         }
     }
 

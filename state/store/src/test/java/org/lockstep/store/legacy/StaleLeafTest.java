@@ -20,6 +20,8 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.MetaPages;
+import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.store.DamagedLengths;
 import org.lockstep.store.StoreFixtures;
 import org.lockstep.store.TestDirectory;
 
@@ -95,6 +97,32 @@ class StaleLeafTest {
         file.putShort(index + 3 * Short.BYTES, file.getShort(index + 2 * Short.BYTES));
         store();
         assertNothingIsHidden();
+    }
+
+    @Test
+    void aReadThatMeetsAnImpossibleLengthReportsDamage() throws IOException {
+        DamagedLengths.enlargeAround(directory.stateFile(), StoreFixtures.utf8(SampleState.text(PATH, 9)));
+        assertDamage(() -> state.find(PATH));
+        assertTrue(state.health().isDamaged());
+    }
+
+    /** If there are large values, a checkpoint reads each znode before it replaces it. */
+    @Test
+    void aCheckpointThatMeetsAnImpossibleLengthReportsDamage() throws IOException {
+        directory.markFeatureLevel(SharedSettings.LEVEL_REPLICATED);
+        sample.create("/large", "large value ".repeat(10_000));
+        sample.checkpoint();
+        sample.set(PATH, 10);
+        DamagedLengths.enlargeAround(directory.stateFile(), StoreFixtures.utf8(SampleState.text(PATH, 9)));
+        assertDamage(sample::checkpoint);
+    }
+
+    /** LMDB cannot be closed while a transaction is open. */
+    @Test
+    void anExportThatMeetsDamageLeavesNoTransactionOpen() throws IOException {
+        DamagedLengths.enlargeAround(directory.stateFile(), LmdbState.MARK);
+        assertDamage(() -> state.export(1 << 20, Long.MAX_VALUE));
+        state.close();
     }
 
     /** The right page has its own older content, as after a write that the disk has lost. */

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.state.StateBase.Table;
+import org.lockstep.store.DamagedLengths;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.StoreFixtures;
 import org.lockstep.store.TestDirectory;
@@ -239,6 +240,17 @@ class StateTransferTest {
         }
         StateImport.discard(target);
         assertFalse(Files.exists(target.path().resolve("state.mdb.import")));
+    }
+
+    @Test
+    void anImportWithAnImpossibleLengthIsIgnored() throws IOException {
+        fill(100);
+        List<byte[]> chunks = chunks();
+        try (StateImport into = StateImport.open(target, SMALL, chunks.get(0))) {
+            chunks.subList(1, chunks.size()).forEach(into::write);
+        }
+        DamagedLengths.enlargeAround(target.path().resolve("state.mdb.import"), utf8("import.whole"));
+        assertNull(StateImport.whole(target, SMALL));
     }
 
     @Test
