@@ -4,22 +4,21 @@
 # Debian 12 has only Java 17, which earlier releases run on. The default is a copy of this machine's Java, as a vendor would package it.
 set -euo pipefail
 readonly JRE=/opt/java/openjdk
-tree=$(dirname "$(readlink -f "$0")")/../../../../../target/tools/debian-tree
+scripts=$(dirname "$(readlink -f "$0")")
+tree=$scripts/../../../../../target/tools/debian-tree
 mkdir -p "${tree%/*}"
 tree=$(readlink -f "$tree")
 
 install_jre() {
-    local package=$1/tmp/jre jdk
+    local jdk
     jdk=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}
-    mkdir -p "$package/DEBIAN" "$1$JRE"
+    mkdir -p "$1$JRE"
     tar -c --dereference --ignore-failed-read --exclude={src.zip,ct.sym,'classes_*.jsa'} -C "$jdk" bin conf lib release |
         tar -x --no-same-owner -C "$1$JRE"
-    printf '%s\n' 'Package: local-jre' 'Version: 25' 'Architecture: all' 'Provides: java25-runtime-headless' \
-        'Maintainer: Lockstep <lockstep@localhost>' "Description: Java in $JRE" >"$package/DEBIAN/control"
-    dpkg-deb --build "$package"
+    "$scripts/java-package.sh" "$1/tmp/jre.deb"
     chroot "$1" dpkg --install /tmp/jre.deb
     chroot "$1" update-alternatives --install /usr/bin/java java "$JRE/bin/java" 2500
-    rm -r "$package" "$package.deb"
+    rm "$1/tmp/jre.deb"
 }
 
 exec 9>"$tree.lock"

@@ -5,6 +5,9 @@
 export HOME=/tmp/josé
 mkdir "$HOME"
 
+# What a page tells the user to install first.
+[[ ! -e /tmp/given/java.deb ]] || dpkg --install /tmp/given/java.deb >/dev/null || exit
+
 # This is root already.
 sudo() { "$@"; }
 

@@ -79,7 +79,7 @@ final class Commands {
         }
     }
 
-    private static String script(String name) {
+    static String script(String name) {
         return SCRIPTS.resolve(name).toString();
     }
 }

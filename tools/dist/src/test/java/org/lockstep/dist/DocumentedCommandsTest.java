@@ -44,12 +44,17 @@ class DocumentedCommandsTest {
         assertTrue(output.contains("leader"), output);
     }
 
-    /** The page unpacks the tarball in the home directory, which run-commands.sh gives a non-ASCII name. */
+    /**
+     * The page unpacks the tarball in the home directory, which run-commands.sh gives a non-ASCII name. It also asks
+     * for a package of Java, which this machine may lack.
+     */
     @Tag("release")
     @Test
     @Tag("root")
     void theInstallPageWorks() throws Exception {
-        String output = run("docs/getting-started/install.md", CANNOT_RUN.keySet(), Build.ROOT);
+        Path java = directory.resolve("java.deb");
+        Commands.succeed(List.of(Commands.script("java-package.sh"), java.toString()));
+        String output = run("docs/getting-started/install.md", CANNOT_RUN.keySet(), Build.ROOT, java);
         assertServedZkCli(output);
         assertTrue(output.contains("Lockstep is installed"), output);
     }
