@@ -283,10 +283,12 @@ class OneLowDiskTest {
 
     private void outgrowAndShrink() throws Exception {
         leaveFree(GROWTH_MEGABYTES);
-        while (!sick.log().contains(STOPPED)) {
-            assertTrue(paths.size() < DISK_MEGABYTES * VALUES_PER_MEGABYTE && sick.isAlive(), sick::logTail);
+        while (!sick.log().contains(STOPPED) && paths.size() < DISK_MEGABYTES * VALUES_PER_MEGABYTE) {
+            assertTrue(sick.isAlive(), sick::logTail);
             grow();
         }
+        // It logs that only once it has lagged for a while, and a fast machine writes all of this sooner.
+        Await.logged(sick, STOPPED);
         while (paths.size() < GROWTH_MEGABYTES * VALUES_PER_MEGABYTE) {
             grow();
         }
