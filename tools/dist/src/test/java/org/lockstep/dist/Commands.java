@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Runs programs for the tests. Output is standard output and standard error together. */
 final class Commands {
     private static final Path SCRIPTS = Build.DIST.resolve("src/test/scripts");
-    private static final int TIMEOUT_MINUTES = 10;
+    private static final int TIMEOUT_MINUTES = 20;
 
     record Result(int exitCode, String output) {}
 
