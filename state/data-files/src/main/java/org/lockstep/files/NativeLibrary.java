@@ -30,6 +30,9 @@ final class NativeLibrary {
         if (loaded) {
             return;
         }
+        UnsafeAccess.problem().ifPresent(why -> {
+            throw new DataDirectoryException(DataDirectoryException.Kind.UNUSABLE, why);
+        });
         LmdbLibrary.selectBuild();
         Optional<Path> installed = NativeDirectory.installed(NativeDirectory.LMDB);
         installed.ifPresent(file -> System.getProperties().putIfAbsent(TargetName.LMDB_NATIVE_LIB_PROP, file.toString()));
@@ -39,8 +42,7 @@ final class NativeLibrary {
                 Meta.version();
             }
         } catch (LinkageError e) {
-            String why = UnsafeAccess.problem().or(NativeLibrary::architectureProblem)
-                    .orElseGet(() -> NativeDirectory.explain("LMDB", parents, e));
+            String why = architectureProblem().orElseGet(() -> NativeDirectory.explain("LMDB", parents, e));
             throw new DataDirectoryException(DataDirectoryException.Kind.UNUSABLE, why, e);
         }
         loaded = true;
