@@ -205,9 +205,14 @@ class HostMoveTest {
     void aMajorityOfOutdatedCopiesDoesNotClaimToLackAMajority() throws Exception {
         List<Integer> copied = List.of(1, 2);
         for (int id : copied) {
+            // A member can stop before it learns of the view without it. A restart could then rightly use its log.
+            stop(List.of(id));
+            Files.writeString(zooCfg(id), "standby=true\n", StandardOpenOption.APPEND);
+            start(id);
+            await("(?s)Role: standby.*members .,.\\b[^,]", () -> word(id, "srvr"));
             stop(List.of(id));
             copy(id, id + 3);
-            start(id);
+            start(List.of(id), OLD);
             await("members .,.,.;", () -> word(id, "srvr"));
         }
         stop(OLD);
