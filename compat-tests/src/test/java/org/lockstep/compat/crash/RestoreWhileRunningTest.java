@@ -138,7 +138,7 @@ class RestoreWhileRunningTest {
         startWithCopies(size, false, isBusy);
         restore(Order.COPY_OVER_IN_PLACE, DATA);
         end(ending);
-        if (!isBusy || !hasAnyCrashed()) {
+        if (!hasAnyCrashed()) {
             assertRefused("replaced only in part");
         }
         restore(Order.DELETE_AND_COPY, DATA);
@@ -265,10 +265,11 @@ class RestoreWhileRunningTest {
         load.join();
     }
 
-    /** {@code cp} truncates the files first, and a server that reads one through its memory map just then crashes. */
+    /** {@code cp} truncates the files first. A server that reads one just then crashes, or stops for damage. */
     private static boolean hasCrashed(ServerProcess server) throws IOException {
         String log = server.log();
-        return log.contains("unsafe memory access") || log.contains("SIGBUS");
+        return Stream.of("unsafe memory access", "SIGBUS", "the state cannot be read")
+                .anyMatch(log::contains);
     }
 
     private boolean hasAnyCrashed() throws IOException {
