@@ -108,13 +108,9 @@ inputs[rdma]="rdma ensemble/$SOURCES/ensemble/tcp"
 stage ci platform 'the Debian package under systemd' "${PLATFORM[@]}"
 tags[platform]='platform & !install'
 
-stage ci platform-install "the image's scripts, and the commands of the README and the guides" "${PLATFORM[@]}"
+stage ci platform-install "the image's scripts, and the commands of the README and the guide" "${PLATFORM[@]}"
 tags[platform-install]=install
-inputs[platform-install]="$SCRIPT_INPUTS tools/dist server/tls README.md docs/getting-started/three-hosts.md docs/tasks"
-
-stage ci platform-kubernetes 'a rolling update of the Helm chart' "${KUBERNETES[@]}"
-run_platform-kubernetes() { on_kubernetes rolling; }
-inputs[platform-kubernetes]="bin tools/dist .ci/kubernetes server/admin/$SOURCES/server/http/HealthPages.java server/main/$SOURCES/server/restart"
+inputs[platform-install]="$SCRIPT_INPUTS tools/dist README.md docs/getting-started/three-hosts.md"
 
 stage release release-build 'builds the release twice, and checks its files' "${BRIDGE[@]}" git gpg gpg-agent faketime jq helm
 run_release-build() { logged release-build tools/dist/src/test/scripts/check-release.sh; }
@@ -138,7 +134,7 @@ run_long-integration() { slow_tests long-integration 'release & !root & !platfor
 stage release long-migration 'upgrades from every release, and restores' "${SLOW[@]}" "${CLIENTS[@]}" all-releases
 run_long-migration() { slow_tests long-migration 'release & !root & !platform' verify "-Dsurefire.includes=$MIGRATION_TESTS"; }
 
-stage release long-root 'more full disks and partitions; XFS, btrfs, FUSE and arm64' "${ROOT[@]}" other-platforms
+stage release long-root 'more full disks and partitions; XFS, btrfs, FUSE and arm64; the security tasks' "${ROOT[@]}" other-platforms
 run_long-root() { slow_tests long-root 'release & root & !platform' verify "$(excluding '**/SoakTest.java')"; }
 
 stage release rdma-ensembles 'whole ensembles over RDMA' git rdma-guest all-releases
@@ -147,8 +143,11 @@ run_rdma-ensembles() { package && in_guest two && in_guest consistency; }
 stage release guest-limits 'the start script finds its cgroup v2 limits, in an emulated machine' rdma-guest
 run_guest-limits() { logged guest-limits rdma/guest/run.sh -t 1200 rdma/guest/limits.sh; }
 
-stage release platform-hosts "the image under Podman, the AOT cache, and replacing Debian's ZooKeeper" "${PLATFORM[@]}"
+stage release platform-hosts "the image under Podman, the AOT cache, the backup service, and replacing Debian's ZooKeeper" "${PLATFORM[@]}"
 run_platform-hosts() { slow_tests platform-hosts 'release & platform' verify; }
+
+stage release platform-kubernetes 'Kubernetes: a rolling update of the Helm chart' "${KUBERNETES[@]}"
+run_platform-kubernetes() { on_kubernetes rolling; }
 
 stage release platform-faults 'Kubernetes: evictions, hung disks and cloned volumes' "${KUBERNETES[@]}"
 run_platform-faults() { on_kubernetes disruptions hung_disks clone manifest; }

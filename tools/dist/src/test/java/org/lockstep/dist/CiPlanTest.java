@@ -37,7 +37,7 @@ class CiPlanTest {
     void aChangeToTheServerLeavesOutEveryStageThatHasInputs() throws Exception {
         String plan = run("echo >>server/main/src/main/java/org/lockstep/server/Main.java && .ci/stage --plan");
         assertEquals(
-                List.of("planted-bugs", "scripts", "bench", "rdma", "platform-install", "platform-kubernetes"),
+                List.of("planted-bugs", "scripts", "bench", "rdma", "platform-install"),
                 stages(plan, " is left out. Unchanged since release "));
     }
 

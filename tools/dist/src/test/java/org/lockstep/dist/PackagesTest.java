@@ -37,6 +37,7 @@ class PackagesTest {
         assertTrue(said.contains("== the data has survived"), said);
     }
 
+    @Tag("release")
     @Test
     @Tag("slow")
     @Tag("platform")

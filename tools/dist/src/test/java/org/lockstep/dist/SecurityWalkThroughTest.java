@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs secure-an-ensemble.md and the pages that continue it, while an application writes below {@code /app}. */
 @Tag("slow")
 @Tag("root")
-@Tag("install")
+@Tag("release")
 class SecurityWalkThroughTest {
     private static final Pattern CLIENT_PROPERTIES = Pattern.compile("```properties\n([^`]+)\n```");
     private static final String BELOW_APP = "-Dparent=/app";
