@@ -52,3 +52,16 @@ stop_clients() {
     exec {input}>&-
     wait "$pid"
 }
+
+# property NAME: prints a property of the systemd unit UNIT.
+property() { systemctl show --value --property "$1" "${UNIT:-lockstep}"; }
+
+keep_clients() {
+    local old
+    old=$(property MainPID)
+    await_writes
+    zkServer.sh restart --when-safe --keep-clients
+    await_writes
+    ((DISCONNECTIONS == 0 && $(property MainPID) != old))
+    [[ $(property ActiveState) == active && $(property NRestarts) == 0 ]]
+}

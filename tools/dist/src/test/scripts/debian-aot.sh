@@ -5,8 +5,6 @@
 readonly ADDRESS=127.0.0.1:2181 ZNODES=10000 LIB=/usr/share/lockstep/lib
 CLIENT_CLASSPATH="/given/test-classes:$LIB/*:$LIB/cli/*"
 
-property() { systemctl show --value --property "$1" lockstep; }
-
 # serves with|without: whether the service has mapped the cache. Either way, it must have its data and accept writes.
 serves() {
     local found=without

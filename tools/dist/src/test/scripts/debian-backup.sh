@@ -4,7 +4,7 @@
 . /given/common.sh
 readonly BACKUPS=/var/lib/lockstep-backup
 
-property() { systemctl show --value --property "$1" lockstep-backup; }
+UNIT=lockstep-backup
 
 # Searches the log since the service was last started.
 logged() { journalctl --sync && journalctl --output cat "_SYSTEMD_INVOCATION_ID=$(property InvocationID)" | grep "$@"; }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Prints the directory of a minimal Debian system with a JRE and systemd, and creates it on the first call. The tests
 # boot it, and use it as the image's base. Needs root and mmdebstrap.
-# Debian 12 has only Java 17, which earlier releases run on. The default is a copy of this machine's Java, as a vendor would package it.
+# Debian 12 has only Java 17, which a test needs as one that is too old. The default is a copy of this machine's Java, as a vendor would package it.
 set -euo pipefail
 readonly JRE=/opt/java/openjdk
 scripts=$(dirname "$(readlink -f "$0")")

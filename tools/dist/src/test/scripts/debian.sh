@@ -7,8 +7,6 @@ readonly ADDRESS=127.0.0.1:2181 ZNODES=10000
 dpkg -x /given/lockstep_*.deb /given/client
 CLIENT_CLASSPATH='/given/test-classes:/given/client/usr/share/lockstep/lib/*:/given/client/usr/share/lockstep/lib/cli/*'
 
-property() { systemctl show --value --property "$1" lockstep; }
-
 # Searches the log since the service was last started.
 logged() { journalctl --sync && journalctl --output cat "_SYSTEMD_INVOCATION_ID=$(property InvocationID)" | grep "$@"; }
 
@@ -34,16 +32,6 @@ load_and_restart() {
     "$@"
     systemctl restart lockstep
     for path in "${written[@]}"; do run_java Load verify $ADDRESS "$path" $ZNODES; done
-}
-
-keep_clients() {
-    local old
-    old=$(property MainPID)
-    await_writes
-    zkServer.sh restart --when-safe --keep-clients
-    await_writes
-    ((DISCONNECTIONS == 0 && $(property MainPID) != old))
-    [[ $(property ActiveState) == active && $(property NRestarts) == 0 ]]
 }
 
 warned_once() { for facility; do [[ $(logged --count "Cannot use $facility") == 1 ]]; done; }
@@ -182,32 +170,4 @@ dpkg --install --force-confold /given/lockstep_*.deb
 run_java Load verify $ADDRESS /before $ZNODES
 purge
 
-say upgrade from the last release on Java 17
-dpkg --install /given/last-release.deb
-old_java=JAVA_HOME=$(compgen -G '/usr/lib/jvm/java-17-openjdk-*')
-echo "$old_java" >>/etc/lockstep/zookeeper-env.sh
-configure
-systemctl enable --now lockstep
-[[ $(run_java Load write $ADDRESS /before $ZNODES) == "$ZNODES" ]]
-start_clients $ADDRESS
-old=$(property MainPID)
-dpkg --install --force-confold /given/lockstep_*.deb &>/given/upgrade
-grep 'is Java 17; Lockstep needs 25' /given/upgrade
-grep 'was not restarted' /given/upgrade
-if zkServer.sh restart --keep-clients; then fail "the restart was not refused"; fi
-sed -i '$d' /etc/lockstep/zookeeper-env.sh
-drop_in=/run/systemd/system/lockstep.service.d/java.conf
-mkdir -p ${drop_in%/*}
-printf '[Service]\nEnvironment=%s\n' "$old_java" >$drop_in
-systemctl daemon-reload
-dpkg --install --force-confold /given/lockstep_*.deb &>/given/upgrade
-grep 'is Java 17; Lockstep needs 25' /given/upgrade
-await_writes
-((DISCONNECTIONS == 0 && $(property MainPID) == old))
-rm $drop_in
-systemctl daemon-reload
-keep_clients
-stop_clients
-run_java Load verify $ADDRESS /before $ZNODES
-purge
 say nothing is left

@@ -92,8 +92,15 @@ class ListenerRestartTest {
     }
 
     @Test
-    void theLastReleaseHandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
-        handOverBothWaysAndActivate(Release.latest(), 7);
+    void theLastReleaseHandsItsClientsOverAndTakesThemBack() throws Exception {
+        handOverBothWays(Release.latest(), 8);
+        assertKeptAndNothingRepeats();
+    }
+
+    @Tag("release")
+    @Test
+    void aReleaseOfLevel7HandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
+        handOverBothWaysAndActivate(Release.lastOfLevel7(), 7);
     }
 
     @Tag("release")
@@ -114,9 +121,13 @@ class ListenerRestartTest {
         handOverBothWaysAndActivate(Release.lastOfLevel4(), 4);
     }
 
-    private void handOverBothWaysAndActivate(Release old, int oldLevel) throws Exception {
+    private void handOverBothWays(Release old, int oldLevel) throws Exception {
         takeOverFrom(old, oldLevel);
         assertEquals(KEPT, server.finish(server.takeOver(old::install)));
+    }
+
+    private void handOverBothWaysAndActivate(Release old, int oldLevel) throws Exception {
+        handOverBothWays(old, oldLevel);
         assertEquals(KEPT, server.finish(server.takeOver(options -> options.set("featureLevel", "8"))));
         Await.until("the new level", () -> server.current().log().contains("Feature level 8 is active"));
         assertKeptAndNothingRepeats();

@@ -164,7 +164,16 @@ class EnsembleUpgradeTest {
 
     @Test
     void aRollingUpgradeFromTheLastReleaseAndTheWayBackLoseNothing() throws Exception {
-        upgradeGoBackAndActivate(Release.latest(), 7);
+        upgradeAndGoBack(Release.latest(), 8);
+        replace(1, Stop.CLEAN, Build.OLD);
+        replace(2, Stop.WIPE, Build.OLD);
+        assertNothingLost();
+    }
+
+    @Tag("release")
+    @Test
+    void aRollingUpgradeAtLevel7AndTheWayBackLoseNothing() throws Exception {
+        upgradeGoBackAndActivate(Release.lastOfLevel7(), 7);
     }
 
     @Tag("release")
@@ -185,7 +194,8 @@ class EnsembleUpgradeTest {
         upgradeGoBackAndActivate(Release.lastOfLevel4(), 4);
     }
 
-    private void upgradeGoBackAndActivate(Release release, int oldLevel) throws Exception {
+    /** Upgrades all servers, and takes the first one back. */
+    private void upgradeAndGoBack(Release release, int oldLevel) throws Exception {
         start(release);
         awaitFeatureLevel(oldLevel);
         startClients();
@@ -197,7 +207,10 @@ class EnsembleUpgradeTest {
         for (ServerProcess server : ensemble.servers()) {
             assertEquals(oldLevel, FeatureLevelMark.read(server.dataDir()), "activated too early");
         }
+    }
 
+    private void upgradeGoBackAndActivate(Release release, int oldLevel) throws Exception {
+        upgradeAndGoBack(release, oldLevel);
         options.get(0).set("featureLevel", Integer.toString(LEVEL_MAX));
         replace(0, Stop.CLEAN, Build.NEW);
         awaitFeatureLevel(LEVEL_MAX);

@@ -79,6 +79,11 @@ public record Release(String commit, Path home) {
         return all().get(6);
     }
 
+    /** The last release that lacks feature level 8. */
+    public static Release lastOfLevel7() throws IOException, InterruptedException {
+        return all().get(7);
+    }
+
     public static Release latest() throws IOException, InterruptedException {
         return build("../.ci/build-releases", "--last").get(0);
     }

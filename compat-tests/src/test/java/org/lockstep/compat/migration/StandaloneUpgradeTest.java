@@ -59,7 +59,8 @@ class StandaloneUpgradeTest {
                                 Release.lastOfLevel3(),
                                 Release.lastOfLevel4(),
                                 Release.lastOfLevel5(),
-                                Release.lastOfLevel6())
+                                Release.lastOfLevel6(),
+                                Release.lastOfLevel7())
                         .map(release -> Arguments.of(release, "write-barrier")));
     }
 

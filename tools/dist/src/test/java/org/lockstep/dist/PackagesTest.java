@@ -29,6 +29,16 @@ class PackagesTest {
         assertTrue(said.contains("== nothing is left"), said);
     }
 
+    @Tag("release")
+    @Test
+    @Tag("slow")
+    @Tag("platform")
+    void anUpgradeDoesNotRestartTheServerOnTooOldAJava(@TempDir Path directory) throws Exception {
+        String output = Commands.underSystemd("debian-old-java.sh", Build.DEB, Build.DIST.resolve("target/test-classes"),
+                Files.copy(packageOfLastRelease(), directory.resolve("last-release.deb")));
+        assertTrue(output.contains("== the data has survived"), output);
+    }
+
     @Test
     @Tag("slow")
     @Tag("platform")
