@@ -57,6 +57,7 @@ fi
 if [[ " $* " == *" --report"[\ =]* ]]; then
     # A report names a commit, so it must not measure older jars.
     [[ -z $(outdated_modules) && ! $root/pom.xml -nt $(jar_of) ]] || build "the sources are newer than the jars"
+    "$root/bin/zkServer.sh" prepare >&2 # a build that runs the tests writes no class archives
     properties+=(-Dzkbench.commit="$(source_commit)")
 else
     for module in $(outdated_modules); do

@@ -88,12 +88,13 @@
 
   <profiles>
     <profile>
-      <!-- Writes the class archives, which halve a server's start. -Dlockstep.noArchives saves the build those seconds. -->
+      <!-- Writes the class archives, which halve a server's start, unless the build is for running tests or has -Dlockstep.noArchives. -->
       <id>class-archives</id>
       <activation>
         <os><name>Linux</name></os>
-        <property><name>!lockstep.noArchives</name></property>
+        <property><name>skipTests</name></property>
       </activation>
+      <properties><lockstep.noArchives>false</lockstep.noArchives></properties>
       <build>
         <plugins>
           <plugin>
@@ -104,6 +105,7 @@
                 <phase>package</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
+                  <skip>${lockstep.noArchives}</skip>
                   <executable>bash</executable>
                   <arguments><argument>${project.basedir}/../../bin/zkServer.sh</argument><argument>prepare</argument></arguments>
                   <!-- The scripts may find no suitable JVM. The jars are good anyway. -->

@@ -33,6 +33,7 @@ class DocumentedCommandsTest {
     @TempDir
     Path directory;
 
+    @Tag("release")
     @Test
     @Tag("root")
     @Tag("install")
@@ -42,6 +43,7 @@ class DocumentedCommandsTest {
         String output = run("README.md", Set.of(TEST_COMMAND), Path.of("/tmp/given/clone"), clone);
         assertServedZkCli(output);
         assertTrue(output.contains("leader"), output);
+        assertTrue(output.contains("-XX:AOTCache="), "the build has written no AOT cache: " + output);
     }
 
     /**
@@ -106,6 +108,9 @@ class DocumentedCommandsTest {
                 script.add(Commands.changeDirectory(checkout));
             }
             script.add(command.text());
+        }
+        if (!checkout.equals(Build.ROOT)) {
+            script.add("bin/zkServer.sh print-cmd");
         }
         List<Path> given = new ArrayList<>(List.of(files));
         given.add(Files.write(directory.resolve("commands"), script));

@@ -22,6 +22,21 @@ class PrepareTest {
     @TempDir
     private Path home;
 
+    @Tag("release")
+    @Test
+    void theClassesOfAnEnsembleAndItsRequestsAreArchived() throws Exception {
+        String script = install();
+        Commands.succeed(List.of(script, "prepare"));
+        assertTrue(
+                start(script, "-Xlog:class+load").contains("org.lockstep.server.Main source: shared objects file"),
+                "the archive is not used");
+        String archived = start(script, "-XX:+PrintSharedArchiveAndExit");
+        for (String name : List.of("ensemble.tcp.TcpTransport", "frontend.WriteStage", "http.HealthPages")) {
+            assertTrue(archived.contains(name), name + " is not archived");
+        }
+    }
+
+    @Tag("release")
     @Test
     void damagedArchivesAreIgnored() throws Exception {
         String script = install();
@@ -73,6 +88,13 @@ class PrepareTest {
         Commands.succeed(
                 List.of("tar", "-xf", Build.TARBALL.toString(), "--strip-components=1", "-C", home.toString()));
         return home.resolve("bin/zkServer.sh").toString();
+    }
+
+    /** Starts a server that exits at once, because its zoo.cfg is empty. Returns its output. */
+    private String start(String script, String jvmFlags) throws Exception {
+        String config = Files.writeString(home.resolve("empty.cfg"), "").toString();
+        return Commands.run(List.of("env", "JVMFLAGS=" + jvmFlags, script, "start-foreground", config))
+                .output();
     }
 
     private List<Path> find(String pattern) throws IOException {

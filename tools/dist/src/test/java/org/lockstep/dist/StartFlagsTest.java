@@ -8,26 +8,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The JVM that {@code zkServer.sh} starts in a built clone. Its zoo.cfg is empty, so the server exits at once. */
+@Tag("slow")
+@Tag("scripts")
 class StartFlagsTest {
     private static final Path SCRIPT = Path.of("../../bin/zkServer.sh");
-    private static final String FROM_ARCHIVE = " source: shared objects file";
 
     @TempDir
     private Path directory;
-
-    @Test
-    void theBuildHasArchivedTheClassesOfAnEnsembleAndItsRequests() throws Exception {
-        String said = start("-Xlog:class+load");
-        assertTrue(said.contains("org.lockstep.server.Main" + FROM_ARCHIVE), "the archive is not used");
-        String archived = start("-XX:+PrintSharedArchiveAndExit");
-        for (String name : new String[] {"ensemble.tcp.TcpTransport", "frontend.WriteStage", "http.HealthPages"}) {
-            assertTrue(archived.contains(name), name + " is not archived");
-        }
-    }
 
     @Test
     void oneCpuGetsG1() throws Exception {
