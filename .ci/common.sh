@@ -1,7 +1,7 @@
 # Sourced by the scripts beside it, which run at the top of the repository.
 # shellcheck shell=bash
 
-readonly RELEASES_PAGE=docs/reference/releases.md MAVEN_RELEASE=3.10.3
+readonly RELEASES_PAGE=docs/reference/releases.md BUDGET_PAGE=docs/internals/contributing.md MAVEN_RELEASE=3.10.3
 
 # Begins a step, and prints the times of the previous one. A step's own CPU time counts the processes that it has waited for.
 # That of the machine adds daemons and containers, but also the stages that run beside it.
@@ -29,6 +29,21 @@ print_costs() {
     [[ -s $CI_COSTS ]] || return 0
     printf '\n== the costliest test classes, with their child processes (all are in %s)\n' "${CI_COSTS#"$PWD"/}"
     sort -rn "$CI_COSTS" | awk 'NR <= 20 { printf "-- %4.0f s, %4.0f s of CPU: %s (%s)\n", $2, $1, $3, $4 }'
+}
+
+# Compares the costs in CI_COSTS with the rows of BUDGET_PAGE that end in CPU seconds. Each names the stages that it covers.
+# It never fails, because a slow host needs more CPU time for the same tests.
+print_budget() {
+    printf '\n== the CPU time of the test classes, and their budget in %s\n' "$BUDGET_PAGE"
+    awk -F ' *[|] *' '
+        FILENAME == ARGV[1] { split($0, words, " "); costs["`" words[4] "`"] += words[1]; next }
+        $4 ~ /^[0-9,]+ s$/ {
+            budget = $4; gsub(/[^0-9]/, "", budget); cost = 0
+            for (stage in costs) if (index($3, stage)) cost += costs[stage]
+            printf "-- %4.0f s of %4d s (%3.0f %%): %s%s\n", cost, budget, 100 * cost / budget, $2, (cost > budget + 0 ? ", OVER BUDGET" : "")
+            over += cost > budget + 0
+        }
+        END { if (over) print "If all rows are high, the host is slow. Otherwise move tests to the release tier." }' "$CI_COSTS" "$BUDGET_PAGE"
 }
 
 # with_costs LABEL COMMAND...: runs a Maven command with the listener of .ci/test-costs, and adds its results to CI_COSTS.

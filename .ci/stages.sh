@@ -108,9 +108,9 @@ inputs[rdma]="rdma ensemble/$SOURCES/ensemble/tcp"
 stage ci platform 'the Debian package under systemd' "${PLATFORM[@]}"
 tags[platform]='platform & !install'
 
-stage ci platform-install "the image's scripts, and the commands of the README and the guide" "${PLATFORM[@]}"
+stage ci platform-install "the image's scripts" "${PLATFORM[@]}"
 tags[platform-install]=install
-inputs[platform-install]="$SCRIPT_INPUTS tools/dist README.md docs/getting-started/three-hosts.md"
+inputs[platform-install]="$SCRIPT_INPUTS tools/dist"
 
 stage release release-build 'builds the release twice, and checks its files' "${BRIDGE[@]}" git gpg gpg-agent faketime jq helm
 run_release-build() { logged release-build tools/dist/src/test/scripts/check-release.sh; }
@@ -128,13 +128,13 @@ stage release soak 'an hour of faults on three servers' root git iproute2 procps
 # shellcheck disable=SC2086
 run_soak() { .ci/soak ${MAVEN_FLAGS:-}; }
 
-stage release long-integration 'long variations of the integration tests' "${SLOW[@]}" "${CLIENTS[@]}" all-releases
+stage release long-integration 'variations of the tests of integration, scripts and bench' "${SLOW[@]}" "${CLIENTS[@]}" all-releases
 run_long-integration() { slow_tests long-integration 'release & !root & !platform' verify "$(excluding "$MIGRATION_TESTS")"; }
 
 stage release long-migration 'upgrades from every release, and restores' "${SLOW[@]}" "${CLIENTS[@]}" all-releases
 run_long-migration() { slow_tests long-migration 'release & !root & !platform' verify "-Dsurefire.includes=$MIGRATION_TESTS"; }
 
-stage release long-root 'more full disks and partitions; XFS, btrfs, FUSE and arm64; the security tasks' "${ROOT[@]}" other-platforms
+stage release long-root 'more full disks and partitions; XFS, btrfs, FUSE and arm64; the commands of the README and the manual' "${ROOT[@]}" other-platforms
 run_long-root() { slow_tests long-root 'release & root & !platform' verify "$(excluding '**/SoakTest.java')"; }
 
 stage release rdma-ensembles 'whole ensembles over RDMA' git rdma-guest all-releases
@@ -143,7 +143,7 @@ run_rdma-ensembles() { package && in_guest two && in_guest consistency; }
 stage release guest-limits 'the start script finds its cgroup v2 limits, in an emulated machine' rdma-guest
 run_guest-limits() { logged guest-limits rdma/guest/run.sh -t 1200 rdma/guest/limits.sh; }
 
-stage release platform-hosts "the image under Podman, the AOT cache, the backup service, and replacing Debian's ZooKeeper" "${PLATFORM[@]}"
+stage release platform-hosts "the image under Podman; the package's AOT cache, backup service and upgrades; replacing Debian's ZooKeeper" "${PLATFORM[@]}"
 run_platform-hosts() { slow_tests platform-hosts 'release & platform' verify; }
 
 stage release platform-kubernetes 'Kubernetes: a rolling update of the Helm chart' "${KUBERNETES[@]}"
