@@ -62,6 +62,9 @@ list_servers() {
 
 all_serve() { lockstep status | grep '^3 of 3 voters are serving'; }
 
+# Given too old a Java, the package skips its class archives. They take a CPU minute, and the first installation has tested them.
+install_untrained() { JAVA_HOME=$(compgen -G '/usr/lib/jvm/java-17-openjdk-*') dpkg --install "$@"; }
+
 purge() {
     dpkg --purge lockstep
     [[ ! -e /var/lib/lockstep && ! -e /etc/lockstep && ! -e /usr/share/lockstep && $(property LoadState) == not-found ]]
@@ -157,7 +160,7 @@ if pgrep --uid lockstep; then fail "the server still runs"; fi
 purge
 
 say upgrade from the last release
-dpkg --install /given/last-release.deb
+install_untrained /given/last-release.deb
 configure
 systemctl enable --now lockstep
 [[ $(run_java Load write $ADDRESS /before $ZNODES) == "$ZNODES" ]]
@@ -165,7 +168,7 @@ systemctl enable --now lockstep
 echo tickTime=never >>/etc/lockstep/zoo.cfg
 if systemctl restart lockstep; then fail "the server has started"; fi
 sed -i '$d' /etc/lockstep/zoo.cfg
-dpkg --install --force-confold /given/lockstep_*.deb
+install_untrained --force-confold /given/lockstep_*.deb
 [[ $(property ActiveState) == active ]]
 run_java Load verify $ADDRESS /before $ZNODES
 purge

@@ -108,6 +108,7 @@ class RotatingBackupTest {
         assertContains(site.log(), "Authenticate as the super user");
     }
 
+    @Tag("release")
     @Test
     void aDamagedBackupIsReplacedBeforeAnyIsDeleted() throws Exception {
         site.startBackup("1s", 2);
@@ -133,6 +134,7 @@ class RotatingBackupTest {
         site.restore(0, "--verify");
     }
 
+    @Tag("release")
     @Test
     void aDeletionThatBeganInAGapIsUndoneFromBeforeTheGap() throws Exception {
         site.startBackup("24h", 7);
@@ -148,6 +150,7 @@ class RotatingBackupTest {
         assertEquals(33, client.getAllChildrenNumber("/app"));
     }
 
+    @Tag("release")
     @Test
     void aSmallDeleteInAGapDoesNotCostTheWritesOfThatGap() throws Exception {
         site.startBackup("24h", 7);
@@ -163,6 +166,7 @@ class RotatingBackupTest {
         assertArrayEquals(newer, client.getData("/app/d1/n1", false, null));
     }
 
+    @Tag("release")
     @Test
     void itStartsWhateverTheServersEnvironmentHolds() throws Exception {
         Path conf = Files.createDirectory(directory.resolve("etc"));

@@ -50,6 +50,7 @@ class UndeleteTest {
         site.close();
     }
 
+    @Tag("release")
     @Test
     void undoesADeleteOfManyTransactionsAndSessions() throws Exception {
         ZooKeeper alice = site.connect();
@@ -99,6 +100,7 @@ class UndeleteTest {
         assertEquals(2, app.getAllChildrenNumber("/twice"));
     }
 
+    @Tag("release")
     @Test
     void theSurvivorsOfAPartialDeletionKeepTheirNewerData() throws Exception {
         createTree(app, "/partial", 2, 5);
@@ -110,6 +112,7 @@ class UndeleteTest {
         assertEquals("newer", data("/partial/d1"));
     }
 
+    @Tag("release")
     @Test
     void anEarlierCleanupNeitherHidesTheMistakeNorCostsWrites() throws Exception {
         createTree(app, "/cleaned", 40, 0);
@@ -139,6 +142,7 @@ class UndeleteTest {
         assertNull(app.exists("/stale/d0", false));
     }
 
+    @Tag("release")
     @Test
     void aBackupThatHasJustStoppedDoesNotChooseAnOldDeletion(@TempDir Path directory) throws Exception {
         try (BackedUpServer stopped = new BackedUpServer(directory)) {

@@ -42,6 +42,7 @@ class RepeatedAclsTest implements WholeTree {
     /** The user that each znode's ACL names. */
     private final Map<String, Integer> users = new TreeMap<>();
 
+    @Tag("release")
     @Test
     void eachZnodeKeepsItsAclWhenOthersAreChangedOrDeleted() throws Exception {
         for (int user = 0; user < ACLS; user++) {

@@ -34,6 +34,8 @@ class CuratorClassesTest {
         assertFalse(server.getTempDirectory().exists());
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void aClusterOutlivesOneOfItsServers() throws Exception {
         try (TestingCluster cluster = new TestingCluster(3)) {
@@ -52,6 +54,7 @@ class CuratorClassesTest {
     }
 
     @Tag("slow")
+    @Tag("release")
     @Test
     void aClusterComesBackOneServerAfterTheOther() throws Exception {
         TestingCluster cluster = new TestingCluster(3);

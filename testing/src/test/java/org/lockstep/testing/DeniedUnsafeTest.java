@@ -22,6 +22,7 @@ class DeniedUnsafeTest {
         LockstepServer.start().close();
     }
 
+    @Tag("release")
     @Test
     void aTestServerNamesTheFlag() throws Exception {
         assertNamesTheFlag(DeniedUnsafeTest.class, 1, "Cannot start the test server: ");
@@ -33,6 +34,7 @@ class DeniedUnsafeTest {
     }
 
     /** The doctor and the offline tools notice it only when they load LMDB. */
+    @Tag("release")
     @Test
     void theDoctorNamesTheFlag() throws Exception {
         Files.writeString(

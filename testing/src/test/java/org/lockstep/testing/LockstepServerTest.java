@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,8 @@ class LockstepServerTest {
         }
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void serversDoNotMeet(LockstepServer server) throws Exception {
         try (LockstepServer other = LockstepServer.start(); Client client = new Client(other.connectString())) {

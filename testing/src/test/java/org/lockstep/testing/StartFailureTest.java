@@ -10,6 +10,7 @@ import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,7 @@ class StartFailureTest {
         assertNamesTheCause(() -> LockstepServer.start().close());
     }
 
+    @Tag("slow")
     @Test
     void anEnsembleNamesTheCause() {
         assertNamesTheCause(() -> LockstepEnsemble.start(3).close());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
 import org.apache.zookeeper.common.PathUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which paths are valid: the official client's rule is the oracle. */
@@ -24,6 +25,8 @@ class PathsTest {
         assertTrue(valid > 100, valid + " valid");
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void everyCharacterIsJudgedAsTheOfficialClientJudgesIt() {
         for (int c = 0; c <= Character.MAX_VALUE; c++) {
@@ -33,6 +36,7 @@ class PathsTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void longerPathsAreJudgedAsTheOfficialClientJudgesThem() {
         Random random = new Random(42);

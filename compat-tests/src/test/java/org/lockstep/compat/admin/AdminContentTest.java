@@ -54,6 +54,7 @@ import org.lockstep.compat.servers.EnsembleProcesses.Kind;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
+@Tag("release")
 class AdminContentTest {
     /** The differences that docs/reference/compatibility.md lists. Each must occur. */
     private static final List<Pattern> ACCEPTED = patterns(

@@ -27,6 +27,7 @@ import org.lockstep.wire.door.FreePorts;
 /** The admin servers of two ensembles of two, one of each kind; and what probes are told when a member is lost. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
+@Tag("release")
 class AdminOfEnsembleTest {
     private static final Map<Kind, EnsembleProcesses> ENSEMBLES = new HashMap<>();
     private static final Map<Kind, List<Integer>> PORTS = new HashMap<>();

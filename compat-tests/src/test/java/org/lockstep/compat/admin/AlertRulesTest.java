@@ -19,6 +19,7 @@ class AlertRulesTest {
     private static final Path RULES = Path.of("..", "conf", "alerts.yml");
     private static final Path CASES = Path.of("src", "test", "resources", "alerts-test.yml");
 
+    @Tag("release")
     @Test
     @Tag("slow")
     void promtoolPassesEveryCase() throws Exception {

@@ -68,6 +68,7 @@ class CommandAddressesTest {
         assertRun(code, "is an admin port; give the client port", run(line, ADMIN_PORT));
     }
 
+    @Tag("release")
     @Test
     void anotherServersAdminPortIsNotBackedUp(@TempDir Path data, @TempDir Path otherData) throws Exception {
         // Both have the same client port, on different addresses. The admin port at that address is the first's.

@@ -22,6 +22,7 @@ import org.lockstep.wire.door.FreePorts;
  */
 @Tag("slow")
 @Tag("scripts")
+@Tag("release")
 class DebianScriptsTest {
     private static final Path DEBIAN =
             ScriptRunner.BIN.resolveSibling("target/tools/debian-zookeeper/usr/share/zookeeper/bin");

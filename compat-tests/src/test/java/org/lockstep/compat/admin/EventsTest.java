@@ -170,6 +170,7 @@ class EventsTest {
         assertEquals(views.stream().distinct().toList(), views);
     }
 
+    @Tag("release")
     @Test
     void aSessionsEndIsExplainedByAnyServer(@TempDir Path profile) throws Exception {
         List<BulkSession> silent = new ArrayList<>();

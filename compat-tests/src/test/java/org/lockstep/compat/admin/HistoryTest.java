@@ -158,6 +158,7 @@ class HistoryTest {
         assertTrue(run.err().contains("the password of bob is wrong"), run.toString());
     }
 
+    @Tag("release")
     @Test
     void aLongHistoryIsCutAtTheLimitAndSearchedToItsEnd() throws Exception {
         create("/long", Ids.OPEN_ACL_UNSAFE);
@@ -182,6 +183,7 @@ class HistoryTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aServerWithoutAHistorySaysWhy() throws Exception {
         assertRefuses("set eventJournalBytes above 0", options -> lockstep(options, "eventJournalBytes", "0"));

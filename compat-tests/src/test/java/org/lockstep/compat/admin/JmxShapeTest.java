@@ -64,6 +64,7 @@ class JmxShapeTest extends BothServersFixture {
                 () -> BEANS.get(1).beans().setAttribute(server, new Attribute("MinSessionTimeout", Integer.MAX_VALUE)));
     }
 
+    @Tag("release")
     @Test
     void sessionsCanBeEnded() throws Exception {
         for (int i = 0; i < 2; i++) {

@@ -22,6 +22,7 @@ import org.lockstep.compat.servers.ServerProcess;
 /** Two hosts that each map their own name to 127.0.1.1, as Debian does. */
 @Tag("slow")
 @Tag("root")
+@Tag("release")
 class LoopbackListenerTest {
     private static final String DIAGNOSIS = "only on the loopback address 127.0.1.1";
     private static final String REMEDY =

@@ -17,6 +17,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** The {@code .out} file that {@code zkServer.sh} gives a server. */
 @Tag("slow")
+@Tag("release")
 class OutputFileTest {
     @TempDir
     Path directory;

@@ -147,6 +147,7 @@ class PageTest {
     }
 
     /** What the page has shown before is no answer to whether one may restart the server now. */
+    @Tag("release")
     @Test
     void aServerThatDoesNotAnswerGivesNoAdvice(@TempDir Path profile) throws Exception {
         try (Browser browser = new Browser(profile)) {
@@ -180,6 +181,7 @@ class PageTest {
         return green;
     }
 
+    @Tag("release")
     @Test
     void badgeAndFrameAreNotGreenWhileAServerIsDead(@TempDir Path profile, @TempDir Path data) throws Exception {
         List<Integer> ports = new ArrayList<>();
@@ -240,6 +242,7 @@ class PageTest {
         return browser.run("document.getElementById('data').textContent").textValue();
     }
 
+    @Tag("release")
     @Test
     void theJsonViewChangesNothingButWhitespace(@TempDir Path profile) throws Exception {
         String stored = """
@@ -328,6 +331,7 @@ class PageTest {
     }
 
     /** The data of one znode must never stand below the name of another. */
+    @Tag("release")
     @Test
     void anAnswerThatComesLateIsLeftOut(@TempDir Path profile) throws Exception {
         for (String name : List.of("early", "late")) {

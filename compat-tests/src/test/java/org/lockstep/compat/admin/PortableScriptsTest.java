@@ -47,6 +47,7 @@ class PortableScriptsTest {
         shell("find \"$1\" -name zookeeper_server.pid -exec bash -c 'kill -9 $(cat \"$0\")' {} ';'");
     }
 
+    @Tag("release")
     @Test
     void aServerWithBusyBox() throws Exception {
         Files.writeString(directory.resolve("zoo.cfg"), """

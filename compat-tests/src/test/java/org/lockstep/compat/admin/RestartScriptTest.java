@@ -79,6 +79,7 @@ class RestartScriptTest {
         }
     }
 
+    @Tag("release")
     @Test
     void threeServersRestartAtOnceAndNoClientNotices() throws Exception {
         start(3);
@@ -200,6 +201,7 @@ class RestartScriptTest {
         return Files.exists(Path.of(pause + ".reached"));
     }
 
+    @Tag("release")
     @Test
     void aNewProcessThatFailsLeavesTheOldOneServing() throws Exception {
         start(1);

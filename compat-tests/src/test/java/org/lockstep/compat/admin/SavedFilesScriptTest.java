@@ -71,6 +71,7 @@ class SavedFilesScriptTest {
         assertEquals(new Run(0, data + "\nClient port found: " + PORT + "\n", ""), shell(PRINT_VALUES));
     }
 
+    @Tag("release")
     @Test
     void findsDataUnderAMisreadAccent() throws Exception {
         Files.writeString(directory.resolve("utf8.cfg"), "dataDir=" + directory + "/josé\n");
@@ -119,6 +120,7 @@ class SavedFilesScriptTest {
         assertEquals("Stopping zookeeper ... STOPPED\n", stop.out());
     }
 
+    @Tag("release")
     @Test
     void theAdminServerMasksThePasswordsOfAUtf16File() throws Exception {
         int port = FreePorts.next();

@@ -72,6 +72,7 @@ class ScriptHabitsTest {
     }
 
     /** A unit with Type=forking and no PIDFile needs exactly one process. The installation is new and writable. */
+    @Tag("release")
     @Test
     void theFirstStartLeavesOneProcessWithTheUsersHeap() throws Exception {
         int port = standalone("home/conf/zoo.cfg");
@@ -93,6 +94,7 @@ class ScriptHabitsTest {
                 run.toString());
     }
 
+    @Tag("release")
     @Test
     void plainJavaUsesTheLogbackFileBesideZooCfg() throws Exception {
         standalone("conf/zoo.cfg");
@@ -187,6 +189,7 @@ class ScriptHabitsTest {
         assertFalse(run.out().contains("jmxremote"), run.toString());
     }
 
+    @Tag("release")
     @Test
     @Tag("root")
     void processOneExitsWhenItRunsOutOfMemory() throws Exception {

@@ -173,6 +173,7 @@ class SessionsTest {
     }
 
     /** A page of a thousand is larger than one message between servers. */
+    @Tag("release")
     @Test
     void manySessionsComeInPages() throws Exception {
         int count = 1_500;

@@ -175,6 +175,7 @@ class ZkEnsembleScriptTest {
         return status;
     }
 
+    @Tag("release")
     @Test
     void threeServersAreConfiguredAlike() throws Exception {
         runner.serverIs("/no/such/classes");

@@ -145,6 +145,7 @@ class ZkServerScriptTest {
     }
 
     /** As systemd and containers do, which need no pid file and have the log themselves. */
+    @Tag("release")
     @Test
     void otherCommandsKnowAServerThatStartHasNotStarted() throws Exception {
         ServerOptions options = new ServerOptions(Files.createDirectories(directory.resolve("other"))).heapMegabytes(128)
@@ -208,6 +209,7 @@ class ZkServerScriptTest {
         }
     }
 
+    @Tag("release")
     @Test
     void jmxPortOpensTheBeans() throws Exception {
         int port = FreePorts.next();
@@ -250,6 +252,7 @@ class ZkServerScriptTest {
         assertFalse(Files.exists(pidFile));
     }
 
+    @Tag("release")
     @Test
     void commandsForACopiedDirectoryLeaveTheOriginalRunning() throws Exception {
         assertEquals(0, script("start").code());

@@ -61,6 +61,7 @@ class AdmissionTest {
         requireRefused(first.getSessionId(), first.getPasswd());
     }
 
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void throttlesLookAsZooKeepersDo(boolean apache) throws Exception {

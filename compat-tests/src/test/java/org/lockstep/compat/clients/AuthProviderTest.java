@@ -249,6 +249,7 @@ class AuthProviderTest {
     }
 
     /** The log holds what the provider said, so applying it again needs none. */
+    @Tag("release")
     @Test
     void aRestartWithoutTheProviderFindsWhatWasThere() throws Exception {
         ServerOptions options = options("restarted", directory.resolve("lib-ext")).set("checkpointMillis", "3600000");
@@ -268,6 +269,7 @@ class AuthProviderTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aProviderSeesTheClientsCertificate() throws Exception {
         try (TlsServer secure = new TlsServer(directory.resolve("tls"), "pem", options -> InProcessServer.embed(options)

@@ -39,6 +39,7 @@ class BackupConnectionTest {
     @TempDir
     private Path directory;
 
+    @Tag("release")
     @Test
     void aPasswordMayHaveAnyCharacter() throws Exception {
         String password = "p\u00e4rol\u20ac x";

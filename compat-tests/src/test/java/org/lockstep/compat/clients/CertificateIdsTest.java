@@ -59,6 +59,7 @@ class CertificateIdsTest {
         }
     }
 
+    @Tag("release")
     @Test
     void byAProviderOfTheUsers() throws Exception {
         String jars = Stream.of(System.getProperty("java.class.path").split(":")).filter(jar -> jar.contains("/netty-"))

@@ -137,6 +137,7 @@ class ClickHouseTest {
         }
     }
 
+    @Tag("release")
     @Test
     void fallsBackFromCompression() throws Exception {
         ClickHouseProcess clickHouse =

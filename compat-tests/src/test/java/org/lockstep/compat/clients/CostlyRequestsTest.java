@@ -42,6 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * clients.
  */
 @Tag("slow")
+@Tag("release")
 class CostlyRequestsTest {
     private static final int AUTH_XID = -4;
     private static final int SET_WATCHES_XID = -8;
@@ -134,7 +135,6 @@ class CostlyRequestsTest {
     }
 
     /** What a request that fails brings along is forgotten: together these lists are larger than the server's memory. */
-    @Tag("release")
     @Test
     void largeListsOfRequestsThatFail() throws Exception {
         RawClient client = session();
@@ -146,7 +146,6 @@ class CostlyRequestsTest {
         }
     }
 
-    @Tag("release")
     @Test
     void watchesOnLargeNamesOfNodesThatDoNotExist() throws Exception {
         int refused = 0;
@@ -167,7 +166,6 @@ class CostlyRequestsTest {
         assertEquals(Code.NONODE.intValue(), modest.readReply().getErr(), "who has few watches can always have one more");
     }
 
-    @Tag("release")
     @Test
     void aClientThatComesBackToVeryManyWatches() throws Exception {
         RawClient client = session();
@@ -188,7 +186,6 @@ class CostlyRequestsTest {
     }
 
     /** Each of these lists would take 4 MB out of a request of 4 kB, and many of them are applied at once. */
-    @Tag("release")
     @Test
     void manySmallRequestsThatEachStandForMuch() throws Exception {
         RawClient client = session();
@@ -205,7 +202,6 @@ class CostlyRequestsTest {
         }
     }
 
-    @Tag("release")
     @Test
     void readsBelowParentsWithLargeNames() throws Exception {
         RawClient client = session();
@@ -216,7 +212,6 @@ class CostlyRequestsTest {
     }
 
     /** Together the names are nearly as large as the server's memory. */
-    @Tag("release")
     @Test
     void aListingAsLargeAsTheHeap() throws Exception {
         RawClient client = session();
@@ -230,7 +225,6 @@ class CostlyRequestsTest {
         assertEquals(250, countNames(client));
     }
 
-    @Tag("release")
     @Test
     void aListingOfManyChildrenWhileSomeAreDeleted() throws Exception {
         RawClient writer = session();
@@ -278,7 +272,6 @@ class CostlyRequestsTest {
     }
 
     /** Where they stayed where they were made, no room in one piece was left between them, with half of the heap free. */
-    @Tag("release")
     @Test
     void largeListingsBetweenLargeNamesThatStay() throws Exception {
         RawClient lister = session();
@@ -306,7 +299,6 @@ class CostlyRequestsTest {
     }
 
     /** These names are in memory for good, and again after each start: together they are larger than it. */
-    @Tag("release")
     @Test
     void ephemeralsAndContainersWithLargeNames() throws Exception {
         String end = "x".repeat(LARGE_BYTES);

@@ -36,6 +36,7 @@ import org.lockstep.compat.servers.ServerOptions;
  */
 @Tag("slow")
 @Tag("root")
+@Tag("release")
 class EnsembleBrokenLinkTest {
     private static final Kind KIND = Kind.fromSystemProperty();
     private static final int SECONDS = Integer.getInteger("link.seconds", 6);
@@ -67,7 +68,6 @@ class EnsembleBrokenLinkTest {
         clientsOfAllServersGoOnWriting(Trouble.CUT);
     }
 
-    @Tag("release")
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CUT")
     void clientsOfAllServersGoOnWriting(Trouble trouble) throws Exception {

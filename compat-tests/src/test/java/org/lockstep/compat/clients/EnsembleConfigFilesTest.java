@@ -39,6 +39,7 @@ class EnsembleConfigFilesTest {
         assertRunsUnchanged();
     }
 
+    @Tag("release")
     @Test
     void serverLinesInTheMainFileRunUnchanged() throws Exception {
         writeFiles("static");

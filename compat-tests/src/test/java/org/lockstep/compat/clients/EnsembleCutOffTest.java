@@ -52,6 +52,7 @@ class EnsembleCutOffTest {
         }
     }).withoutDemotions(); // the same servers are killed again and again
 
+    @Tag("release")
     @Test
     void withoutAViewItRefusesClientsAndTheirSessionsWait() throws Exception {
         List<KeeperState> states = new CopyOnWriteArrayList<>();
@@ -103,6 +104,7 @@ class EnsembleCutOffTest {
     }
 
     /** A blank disk has no vote, so the two running servers are no majority either. */
+    @Tag("release")
     @Test
     void allToolsExplainALostMajorityAndAWipedPeer(@TempDir Path directory) throws Exception {
         assumeTrue(EnsembleExtension.KIND == Kind.LOCKSTEP, "Apache ZooKeeper lets a blank disk vote");

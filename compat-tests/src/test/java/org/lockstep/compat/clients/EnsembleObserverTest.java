@@ -100,6 +100,7 @@ class EnsembleObserverTest {
         assertEquals(List.of("e0000000000"), there.getChildren("/a", false));
     }
 
+    @Tag("release")
     @Test
     void theSessionsOfItsClientsLiveAsLongAsTheyAreHeardOf() throws Exception {
         ZooKeeper witness = ENSEMBLE.client(0);
@@ -135,6 +136,7 @@ class EnsembleObserverTest {
     }
 
     /** It stands still, it is killed, it comes back: for the voters' clients nothing happens, and no view changes. */
+    @Tag("release")
     @Test
     void nobodyWaitsForIt() throws Exception {
         ZooKeeper writer = ENSEMBLE.client(0);
@@ -213,6 +215,7 @@ class EnsembleObserverTest {
     }
 
     /** A new disk: the observer is the only server that may lose everything, at any time, and nobody minds. */
+    @Tag("release")
     @Test
     void aWipedOneGetsEverythingAgain() throws Exception {
         ZooKeeper writer = ENSEMBLE.client(2);

@@ -87,6 +87,7 @@ class EnsembleSessionsTest {
     }
 
     /** Killed or stopped, rank 0 or not: nobody else's clients lose their connection, and theirs keep their sessions. */
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(strings = {"killed", "stopped"})
     void theClientsOfTheOthersSeeNoMoreThanAPause(String failure) throws Exception {

@@ -28,6 +28,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** Watchers stop reading, and then get tiny events one at a time. Their budget is compared with the JVM's count. */
 @Tag("slow")
+@Tag("release")
 class FrozenWatchersTest {
     private static final int WATCHERS = 60;
     private static final int LATER_WATCHERS = 40;
@@ -54,7 +55,6 @@ class FrozenWatchersTest {
     }
 
     @Test
-    @Tag("release")
     void theSameHoldsWithTls(@TempDir Path directory) throws Exception {
         freezeWatchers(true, directory);
     }

@@ -18,6 +18,7 @@ import org.lockstep.wire.OpCode;
 
 /** The audit log's file is a pipe that nobody reads: clients are served all the same, and the server can be stopped. */
 @Tag("slow")
+@Tag("release")
 class HangingAuditFileTest {
     private static final int AT_ONCE = 500;
 
@@ -29,7 +30,6 @@ class HangingAuditFileTest {
         deleteAndStop(0, 140, 256);
     }
 
-    @Tag("release")
     @Test
     void longerEntriesThanTheHeapHolds() throws Exception {
         deleteAndStop(50, 22, 96);

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Ten thousand clients that are only there. */
 @Tag("slow")
+@Tag("release")
 class IdleConnectionsTest {
     private static final int CONNECTIONS = 10_000;
     private static final int UNDER_WAY_MAX = 200;

@@ -193,6 +193,7 @@ class KeepClientsTest {
         assertFalse(server.current().log().contains("Cannot warm up"));
     }
 
+    @Tag("release")
     @Test
     void portsMoveAndConnectionsThatCannotAreClosed() throws Exception {
         int securePort = FreePorts.next();
@@ -261,6 +262,7 @@ class KeepClientsTest {
         });
     }
 
+    @Tag("release")
     @Test
     void theOldProcessKeepsServingIfTheNewOneCannotTakeOver() throws Exception {
         RestartableServer server = standalone("server", options -> {});
@@ -393,6 +395,7 @@ class KeepClientsTest {
         survivor.checkAndWrite();
     }
 
+    @Tag("release")
     @Test
     void aClientIsDisconnectedIfItsPersistentWatchesMayHaveMissedEvents() throws Exception {
         RestartableServer server = standalone("server", options -> options.set("eventJournalBytes", "0"));

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A connection that a restart keeps also keeps the limits of a ClickHouse client. */
 @Tag("slow")
+@Tag("release")
 class KeeperHandoverTest {
     @TempDir
     Path directory;

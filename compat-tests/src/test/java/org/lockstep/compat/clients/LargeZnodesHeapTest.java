@@ -30,6 +30,8 @@ import org.lockstep.compat.servers.ServerProcess;
 
 /** Single requests touch more data than the server's heap holds. The {@code touched.*} properties scale the run. */
 @Tag("slow")
+@Tag("release")
+@Tag("release")
 class LargeZnodesHeapTest {
     private static final int ZNODES = Integer.getInteger("touched.znodes", 150);
     private static final int DATA_BYTES = Integer.getInteger("touched.bytes", 1_000_000);

@@ -77,6 +77,7 @@ class ListenerRestartTest {
         assertEquals(List.of(), server.errors());
     }
 
+    @Tag("release")
     @Test
     void plannedStopsAndHandoversRepeatNothing() throws Exception {
         server = new RestartableServer(directory, options -> {});

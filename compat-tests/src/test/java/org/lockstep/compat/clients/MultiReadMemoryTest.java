@@ -94,6 +94,7 @@ class MultiReadMemoryTest {
                 5000, client.multi(Collections.nCopies(5000, Op.getData("/"))).size());
     }
 
+    @Tag("release")
     @Test
     void manyClientsAskAtOnceAndNobodySuffers() throws Exception {
         try (Bystander bystander = new Bystander(SERVER)) {

@@ -25,6 +25,7 @@ import org.lockstep.compat.servers.ServerProcess;
  * sometimes still has the old session's znode, so it cannot serve as a reference.
  */
 @Tag("slow")
+@Tag("release")
 class PausedServerTest {
     private static final int SESSION_MILLIS = 3_000;
     private static final String PATH = "/instance";

@@ -45,6 +45,7 @@ class PeerTlsTest {
     }
 
     /** The three rounds of TLS and of SASL (docs/reference/security.md) in one: clients notice nothing but lost connections. */
+    @Tag("release")
     @Test
     void anEnsembleGoesOverToTlsAndSaslWhileItServes() throws Exception {
         Path jaas = Files.writeString(directory.resolve("jaas.conf"), """

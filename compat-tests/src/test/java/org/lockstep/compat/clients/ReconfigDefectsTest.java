@@ -35,6 +35,7 @@ import org.lockstep.wire.door.FreePorts;
 
 /** Reconfigs that once left a server or the whole ensemble unable to serve. Each test fails for a defect of its own. */
 @Tag("slow")
+@Tag("release")
 class ReconfigDefectsTest extends ReconfigFixture {
     ReconfigDefectsTest() {
         super("slowTimeout=30000");

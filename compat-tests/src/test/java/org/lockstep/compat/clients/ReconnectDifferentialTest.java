@@ -26,6 +26,7 @@ import org.lockstep.compat.servers.ServerProcess;
  * after a cut or a kill. {@code -Dreconnect.programs=N} runs more programs.
  */
 @Tag("slow")
+@Tag("release")
 class ReconnectDifferentialTest {
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE =

@@ -62,6 +62,7 @@ class RefusedLockHolderTest {
         assertFires(events, successor); // those fit into the reserve
     }
 
+    @Tag("release")
     @Test
     void smallerClientsThatLeakWatchesDoNotDisturbTheLeader() throws Exception {
         CuratorFramework controller = curator(0, EnsembleExtension.SESSION_TIMEOUT_MILLIS);
@@ -92,6 +93,7 @@ class RefusedLockHolderTest {
         assertFalse(newcomerStates.contains(ConnectionState.SUSPENDED));
     }
 
+    @Tag("release")
     @Test
     void kazooLosesItsLockIfItRetriesRefusedWatches(@TempDir Path directory) throws Exception {
         String output = OtherLanguagesTest.runKazoo(
@@ -99,6 +101,7 @@ class RefusedLockHolderTest {
         assertTrue(output.contains("the lock has passed on"), output);
     }
 
+    @Tag("release")
     @Test
     void theLogNamesTheAddressOfAnExpiredClientWhoseServerHasDied() throws Exception {
         String servers = ENSEMBLE.server(0).connectString();

@@ -79,6 +79,7 @@ class ServerErrorsTest {
         assertFalse(Files.exists(directory.resolve("data")), "a wrong configuration makes no directory");
     }
 
+    @Tag("release")
     @Test
     void configurationsThatAreNotThere() throws Exception {
         Path missing = directory.resolve("none.cfg");
@@ -91,6 +92,7 @@ class ServerErrorsTest {
                 "lockstep: " + empty + ": clientPort is not set; add clientPort=2181"), twice.errorLines());
     }
 
+    @Tag("release")
     @Test
     void dataDirsThatCannotBeUsed() throws Exception {
         Path file = Files.writeString(directory.resolve("data"), "mine");
@@ -100,6 +102,7 @@ class ServerErrorsTest {
                 .assertRefused(UNABLE_TO_ACCESS_DATADIR, "/proc/lockstep-cannot-be-made", "dataDir");
     }
 
+    @Tag("release")
     @Test
     void damagedDataOfZooKeeperIsLeftAlone() throws Exception {
         Path version2 = Files.createDirectories(directory.resolve("data/version-2"));
@@ -109,6 +112,7 @@ class ServerErrorsTest {
         assertEquals(before, checksums());
     }
 
+    @Tag("release")
     @Test
     void aSecondServerOnTheSameDataDirIsRefused() throws Exception {
         try (LockstepProcess first = new LockstepProcess(options(""))) {
@@ -123,6 +127,7 @@ class ServerErrorsTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aTakenPortIsNamed() throws Exception {
         try (LockstepProcess server = new LockstepProcess(InProcessServer.embed(options("")))) {
@@ -155,6 +160,7 @@ class ServerErrorsTest {
         assertRefusedAndUntouched(DATA_DAMAGED, log.toString(), "damaged");
     }
 
+    @Tag("release")
     @Test
     void aForeignFileInPlaceOfTheStateIsNamed() throws Exception {
         Path state = stoppedServer("featureLevel=2", "state.mdb");
@@ -162,6 +168,7 @@ class ServerErrorsTest {
         assertRefusedAndUntouched(UNABLE_TO_ACCESS_DATADIR, state.toString(), "not a file of this server");
     }
 
+    @Tag("release")
     @Test
     void aMissingFileIsNamed() throws Exception {
         Path state = stoppedServer("", "state.manifest");
@@ -171,6 +178,7 @@ class ServerErrorsTest {
     }
 
     /** As a disk leaves it that lost the log's flushes and kept those of the state. */
+    @Tag("release")
     @Test
     void aLogThatHasLostItsViewsIsNamed() throws Exception {
         Path data = directory.resolve("data");
@@ -203,6 +211,7 @@ class ServerErrorsTest {
     }
 
     /** It starts: the data may be right and the list wrong, or the other way round, and the others may need this server. */
+    @Tag("release")
     @Test
     void aListOfOtherVotersThanTheEnsembleHasIsWarnedOf() throws Exception {
         makeDataOfThree();

@@ -111,6 +111,7 @@ class SlowReaderTest {
     }
 
     /** Events cannot be held back at their source as answers can: who does not take them is let go. */
+    @Tag("release")
     @Test
     void aWatcherThatNeverReadsIsLetGo() throws Exception {
         client.send(1, OpCode.addWatch, new AddWatchRequest(root, 1));

@@ -143,6 +143,7 @@ class TlsClientTest {
         assertArrayEquals(data, plain.getData("/big", false, null));
     }
 
+    @Tag("release")
     @Test
     void manyRequestsAtOnceAreAnsweredInOrder() throws Exception {
         ZooKeeper secure = server.client(server.keys.client("CN=eve"));
@@ -201,6 +202,7 @@ class TlsClientTest {
         }
     }
 
+    @Tag("release")
     @Test
     void onePortForBoth() throws Exception {
         int adminPort = FreePorts.next();
@@ -241,6 +243,7 @@ class TlsClientTest {
         }
     }
 
+    @Tag("release")
     @Test
     void zkCli() throws Exception {
         Path config = Files.writeString(directory.resolve("client.properties"), """

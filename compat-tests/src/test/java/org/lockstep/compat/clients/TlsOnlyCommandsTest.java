@@ -86,6 +86,7 @@ class TlsOnlyCommandsTest {
         assertEquals("", String.join("\n", failures));
     }
 
+    @Tag("release")
     @Test
     void withClientCertificates() throws Exception {
         Map<String, String> settings = settings(ensemble.trustStore, ensemble.clientKey);
@@ -119,6 +120,7 @@ class TlsOnlyCommandsTest {
                 "run a new command here, or list it as offline");
     }
 
+    @Tag("release")
     @Test
     void withoutClientCertificates() throws Exception {
         Map<String, String> settings = settings(ensemble.trustStore, null);

@@ -46,6 +46,7 @@ class TlsOptionsTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aClientsHostMayBeKnownByName() throws Exception {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 app.example\n");
@@ -58,6 +59,7 @@ class TlsOptionsTest {
     }
 
     /** As an installation that keeps to FIPS has it. */
+    @Tag("release")
     @Test
     void oneVersionOneCipherBcfksAndPasswordsInFiles() throws Exception {
         String password = Files.writeString(directory.resolve("password"), TlsKeys.PASSWORD + "\n").toString();

@@ -100,6 +100,7 @@ class TlsPolicyTest {
         client = presenting(server);
     }
 
+    @Tag("release")
     @Test
     void boringSslServesTheUsualPolicy() throws Exception {
         Consumer<ServerOptions> jvm = options -> options.jvmFlag(policyFlag(USUAL));
@@ -170,6 +171,7 @@ class TlsPolicyTest {
                 .buildIssuedBy(keys.authority());
     }
 
+    @Tag("release")
     @Test
     void bouncyCastlesFipsProvidersDoAllTls() throws Exception {
         List<String> flags = List.of(

@@ -66,6 +66,7 @@ class TlsRevocationTest {
     }
 
     /** OpenSSL signs, and answers for what it has signed. */
+    @Tag("release")
     @Test
     void revokedByItsSigner() throws Exception {
         try (TlsServer server = new TlsServer(directory.resolve("server"), "pem", options -> options.set("ssl.ocsp", "true"))) {

@@ -57,6 +57,7 @@ class TlsSecondHandshakeTest {
         }
     }
 
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(strings = {"OPENSSL", "JDK"})
     void aTicketOfTheAdminServerDoesNotOutliveTheCertificate(String provider) throws Exception {
@@ -86,6 +87,7 @@ class TlsSecondHandshakeTest {
         return server.openssl(port, "GET /commands/ruok HTTP/1.0\r\n\r\n", arguments).contains("200 OK");
     }
 
+    @Tag("release")
     @Test
     void nobodyShakesHandsAgainWithoutAPlace() throws Exception {
         try (TlsServer server = new TlsServer(directory, "pem", options -> options.set("ssl.sslProvider", "JDK"));
@@ -97,6 +99,7 @@ class TlsSecondHandshakeTest {
     }
 
     /** The first certificate names its host, the second has a unit. */
+    @Tag("release")
     @Test
     void theProviderIsAskedAboutTheCertificateWhoseHostWasChecked() throws Exception {
         String jars = Stream.of(System.getProperty("java.class.path").split(":")).filter(jar -> jar.contains("/netty-"))

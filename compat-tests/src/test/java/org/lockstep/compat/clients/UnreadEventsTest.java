@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One small request that makes more events than the server has memory for, for clients that do not read. */
 @Tag("slow")
+@Tag("release")
 class UnreadEventsTest {
     private static final int WATCHERS = 12;
     private static final int EPHEMERALS = 12_000;

@@ -38,6 +38,7 @@ import org.lockstep.zkfiles.io.Progress;
 
 /** Three voters and an observer, whose wall clocks are set through Debian's libfaketime. */
 @Tag("slow")
+@Tag("release")
 class WrongClockTest {
     private static final int VOTERS = 3;
     private static final int OBSERVER = 3;

@@ -30,6 +30,7 @@ class ZkCliTest {
     }
 
     @Tag("slow")
+    @Tag("release")
     @Test
     void oneCommandAtATime() throws Exception {
         once("create", "/a", "hello").assertOk("Created /a");
@@ -38,6 +39,7 @@ class ZkCliTest {
         assertEquals(127, once("no-such-command").exitCode());
     }
 
+    @Tag("slow")
     @Test
     void nodesAreMadeReadChangedAndDeleted() throws Exception {
         try (ZkCli cli = session()) {
@@ -153,6 +155,7 @@ class ZkCliTest {
         }
     }
 
+    @Tag("release")
     @Test
     @Tag("slow")
     void theRestOfTheCommands() throws Exception {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.compat.consistency.Operation.Status;
 import org.lockstep.wire.ErrorCode;
@@ -82,6 +83,7 @@ class LinearizabilityCheckTest {
     }
 
     /** Which of them took effect nobody can tell, and nobody must try all sets of them. */
+    @Tag("slow")
     @Test
     void manyLostWritesLeaveLittleToTry() {
         Tale tale = created();

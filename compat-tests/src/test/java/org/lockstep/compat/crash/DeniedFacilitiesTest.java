@@ -78,6 +78,7 @@ class DeniedFacilitiesTest {
         assertServesAndWarnsOf(Stream.ofNullable(warning).toArray(String[]::new));
     }
 
+    @Tag("release")
     @Test
     @Tag("root")
     void servesWithoutProcAndSys() throws Exception {
@@ -88,6 +89,7 @@ class DeniedFacilitiesTest {
     }
 
     /** As under systemd's ProcSubset=pid and ProtectProc=invisible, which also hide the table of mounts. */
+    @Tag("release")
     @Test
     @Tag("root")
     void measuresTheFreeSpaceWhenProcShowsOnlyProcesses() throws Exception {
@@ -125,6 +127,7 @@ class DeniedFacilitiesTest {
     }
 
     /** Command 6 of fcntl is F_SETLK. */
+    @Tag("release")
     @ParameterizedTest
     @CsvSource({
         "fsync, 3, needs fsync",
@@ -138,6 +141,7 @@ class DeniedFacilitiesTest {
         assertRefusesToStart(options, exitCode, message);
     }
 
+    @Tag("release")
     @Test
     void aRefusedStartNamesAnArchitectureWithoutLmdb() throws Exception {
         assertRefusesToStart(options.jvmFlag("-Dos.arch=s390x"), 3, "does not support the architecture s390x");

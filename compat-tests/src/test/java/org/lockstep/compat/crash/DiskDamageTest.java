@@ -48,6 +48,7 @@ class DiskDamageTest {
     }
 
     /** The states on the medium have everything, so the log with the damage is behind them. */
+    @Tag("release")
     @Test
     void aDamagedLastRecordBehindTheStatesStopsNobody() throws Exception {
         runAll("rested", 3, true, 3, "last");

@@ -133,6 +133,7 @@ class DiskFullTest {
     }
 
     /** What the others keep for it, and what clients write over meanwhile, would take the rest of their disks. */
+    @Tag("release")
     @Test
     void anEnsembleWithLittleRoomOutlastsAServerThatIsAway() throws Exception {
         run("mount", "-o", "remount,size=400m", mount.toString());

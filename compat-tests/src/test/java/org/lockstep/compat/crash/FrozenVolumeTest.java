@@ -22,6 +22,7 @@ import org.lockstep.compat.servers.ServerProcess;
 /** One server's volume blocks all writes, as it does during some snapshots. Needs root. */
 @Tag("slow")
 @Tag("root")
+@Tag("release")
 class FrozenVolumeTest {
     private static final int SESSION_MILLIS = 30_000;
 

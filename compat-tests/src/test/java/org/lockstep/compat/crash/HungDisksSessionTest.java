@@ -61,6 +61,7 @@ class HungDisksSessionTest {
     }
 
     /** With one client, it fsyncs on its main loop. */
+    @Tag("release")
     @Test
     void aSingleServerPassesEveryProbeWhileItsLoopWaitsForTheDisk(@TempDir Path directory) throws Exception {
         Path hangs = directory.resolve("hangs");

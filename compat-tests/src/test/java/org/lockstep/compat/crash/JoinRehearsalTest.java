@@ -17,6 +17,7 @@ import org.lockstep.compat.servers.ServerProcess;
 
 /** A restarted server joins a scratch ensemble before it joins the real one. */
 @Tag("slow")
+@Tag("release")
 class JoinRehearsalTest {
     @Test
     void itLeavesNothingInTheLogOrOnTheDisk(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path scratch) throws Exception {

@@ -31,6 +31,7 @@ import org.lockstep.wire.door.FreePorts;
 /** Restores over HTTP into three servers, each with its data and temporary files on 100 MiB. Needs root. */
 @Tag("slow")
 @Tag("root")
+@Tag("release")
 class LowDiskRestoreTest {
     private final SmallDiskServers ensemble = new SmallDiskServers();
     private final HttpClient http = HttpClient.newHttpClient();

@@ -149,6 +149,7 @@ class LowDiskTest {
         awaitCreate();
     }
 
+    @Tag("release")
     @Test
     void otherServersAdmitOnlyWhatFitsOnTheSmallestDisk() throws Exception {
         startEnsemble();
@@ -175,6 +176,7 @@ class LowDiskTest {
         assertTrue(catchesUp(), server::logTail);
     }
 
+    @Tag("release")
     @Test
     void aServerStartsOnACompletelyFullDiskAndDeletesBringSpaceBack() throws Exception {
         startStandalone();

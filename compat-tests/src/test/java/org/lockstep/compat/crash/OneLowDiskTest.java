@@ -77,6 +77,7 @@ class OneLowDiskTest {
     private ServerProcess sick;
     private ZooKeeper client;
 
+    @Tag("release")
     @Test
     void aVoterThatHasStoppedSaysSoAndUsesItsReserveFileWhenItIsNeeded() throws Exception {
         start(0, options -> {});
@@ -139,6 +140,7 @@ class OneLowDiskTest {
         assertHasAllZnodes();
     }
 
+    @Tag("release")
     @Test
     void aRestartThatNeedsAVoterSucceedsIfTheQueueThatItHasMissedFitsInItsLog() throws Exception {
         restartAfterQueue(QUEUE_MEGABYTES + LOW_MEGABYTES);

@@ -80,6 +80,7 @@ class RestoreWhileRunningTest {
         load.join();
     }
 
+    @Tag("release")
     @ParameterizedTest
     @CsvSource({"3, MOVE, false, SIGTERM", "1, EMPTY_AND_COPY, true, BY_ITSELF"})
     void theNextStartServesTheCopy(int size, Order order, boolean isBusy, Ending ending) throws Exception {
@@ -170,6 +171,7 @@ class RestoreWhileRunningTest {
         assertNothingIsLost();
     }
 
+    @Tag("release")
     @Test
     void aJobThatStrikesDuringTheReopeningLosesNothing() throws Exception {
         startWithCopies(1, false, false);

@@ -139,6 +139,7 @@ class SlowDiskTest {
     }
 
     /** More is written than a heap holds, and nothing of it waits there for a disk; neither does it at the next start. */
+    @Tag("release")
     @Test
     void aSlowDiskFillsNoHeap() throws Exception {
         try (EnsembleProcesses ensemble = ensemble("no-sync", 128, SLOW_MICROS, server -> server == SLOW)) {
@@ -170,6 +171,7 @@ class SlowDiskTest {
     }
 
     /** Its disk must take what it has missed and what goes on, and no queue of small commits keeps it out. */
+    @Tag("release")
     @Test
     void aServerGetsBackInUnderLoadOnSlowDisks() throws Exception {
         try (EnsembleProcesses ensemble = ensemble("durable", 128, HARD_DISK_MICROS, server -> true)) {

@@ -39,6 +39,7 @@ class SmallVolumeTest {
         servers.close();
     }
 
+    @Tag("release")
     @Test
     void aSmallTreeFitsAndDeletesFreeAFullVolume() throws Exception {
         fillAndFree(1);

@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Cursor;
@@ -224,6 +225,7 @@ class StorageFormatsTest {
         results.verify();
     }
 
+    @Tag("slow")
     @Test
     void resultsOfFeatureLevel7() throws Exception {
         GoldenFile results = GoldenFile.of("log-entries", 7);

@@ -206,6 +206,7 @@ class BackupTest {
         }
     }
 
+    @Tag("release")
     @Test
     void eachRestoreOfABackupToStandardOutputIsAnotherEnsemble() throws Exception {
         Path restored = directory.resolve("restored");
@@ -337,6 +338,7 @@ class BackupTest {
         assertTrue(run("zkRestore.sh", 0, "--verify", kept.toString()).contains("intact, restorable from zxid"));
     }
 
+    @Tag("release")
     @Test
     @Tag("root")
     void aFullDiskEndsTheBackupAndLeavesItUsable() throws Exception {
@@ -412,6 +414,7 @@ class BackupTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aSubtreeIsComparedAndWrittenBack() throws Exception {
         try (LockstepProcess server = server("one", true)) {

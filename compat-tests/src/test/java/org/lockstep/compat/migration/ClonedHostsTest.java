@@ -41,6 +41,7 @@ class ClonedHostsTest {
     }
 
     /** The disks come from the last release. */
+    @Tag("release")
     @Test
     void theManualsProcedureGivesAnEnsembleThatNeverContactsTheOriginal() throws Exception {
         Release release = Release.latest();

@@ -144,6 +144,7 @@ class DataFilesTest {
         assertWhole(read(data));
     }
 
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(strings = {"gz", "snappy"})
     void compressedSnapshotsAreRead(String method) throws Exception {

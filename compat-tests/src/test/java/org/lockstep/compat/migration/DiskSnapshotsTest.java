@@ -58,6 +58,7 @@ class DiskSnapshotsTest {
         ensemble.write(1, "new");
     }
 
+    @Tag("release")
     @Test
     void anOverlookedVoterCannotOverruleTheRestoredMajority() throws Exception {
         overlookVoter(Kind.LOCKSTEP);
@@ -98,6 +99,7 @@ class DiskSnapshotsTest {
         ensemble.assertHas(2, "old", "new");
     }
 
+    @Tag("release")
     @Test
     void copiesTakenInTurnServeAndExpireOnlyClientsThatSawLostWrites() throws Exception {
         start(Kind.LOCKSTEP, 3, 0, each -> {});
@@ -116,6 +118,7 @@ class DiskSnapshotsTest {
         assertTrue(ensemble.isExpired(2, younger));
     }
 
+    @Tag("release")
     @Test
     void aVoterWithOtherWritesUnderTheSameViewIdsNeverServesThem() throws Exception {
         start(Kind.LOCKSTEP, 3, 0, ServerOptions::withoutDemotions);

@@ -21,6 +21,7 @@ import org.lockstep.compat.servers.EnsembleProcesses.Place;
 
 /** Three servers of ZooKeeper end at different places, and Lockstep starts in their directories. */
 @Tag("slow")
+@Tag("release")
 class EnsembleInPlaceTest {
     private static final int SERVERS = 3;
     /** The session has to outlast the start of three servers, however slow. */

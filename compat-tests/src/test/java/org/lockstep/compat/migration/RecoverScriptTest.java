@@ -192,6 +192,7 @@ class RecoverScriptTest {
         }
     }
 
+    @Tag("release")
     @Test
     @Tag("root")
     void aFullDiskLeavesTheOldDataInPlace() throws Exception {

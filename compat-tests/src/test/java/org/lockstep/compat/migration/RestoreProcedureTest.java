@@ -8,6 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 
 @Tag("slow")
+@Tag("release")
 class RestoreProcedureTest {
     @Test
     void theManualsStepsUndoLaterWritesAndALaterVoter(@TempDir Path directory) throws Exception {

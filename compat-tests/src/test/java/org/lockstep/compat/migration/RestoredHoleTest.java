@@ -80,6 +80,7 @@ class RestoredHoleTest {
         }
     }
 
+    @Tag("release")
     @Test
     void theRestoredServerCatchesUpWhileTheOthersServe() throws Exception {
         ensemble.start(1, 3);
@@ -89,6 +90,7 @@ class RestoredHoleTest {
     }
 
     /** Nothing has rebooted, so server 2 takes its log for complete. */
+    @Tag("release")
     @Test
     void aRunningStandbyWaitsForTheMissingMember(@TempDir Path directory) throws Exception {
         LogWithHole running = cleanup.closeLater(new LogWithHole(0, directory));
@@ -102,6 +104,7 @@ class RestoredHoleTest {
         assertNothingIsLost();
     }
 
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(strings = {INTACT, CopiedEnsemble.COPY})
     void aRestartedStandbyWaitsForTheMissingMember(String diskOfServer1) throws Exception {
@@ -124,6 +127,7 @@ class RestoredHoleTest {
     }
 
     /** Server 3 is the standby, and server 4 the observer. */
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
     void aServerThatComesLaterMovesBothWritesAside(int late) throws Exception {
@@ -149,6 +153,7 @@ class RestoredHoleTest {
         ensemble.recoverAlone(id);
     }
 
+    @Tag("release")
     @Test
     void theAdviceNamesTheStandbyIfTheOtherMemberIsEmpty() throws Exception {
         ensemble.wipe(1, 4);
@@ -160,6 +165,7 @@ class RestoredHoleTest {
         assertAllHave(OLD, FIRST, SECOND);
     }
 
+    @Tag("release")
     @Test
     void theOnlyCopyThatIsLeftCanBeRecovered() throws Exception {
         ensemble.recoverAlone(2);

@@ -14,6 +14,7 @@ import org.lockstep.compat.migration.LabHosts.Host;
 /** Server 1 runs at a new IP address, while its name still leads to the old host, which refuses the port. */
 @Tag("slow")
 @Tag("root")
+@Tag("release")
 class StaleNameTest {
     private static final String REFUSED = "connects from another host";
 

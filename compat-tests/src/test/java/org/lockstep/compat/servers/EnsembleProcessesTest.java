@@ -23,6 +23,8 @@ class EnsembleProcessesTest {
     Path directory;
 
     /** For a single start, writing a class archive would cost more than it saves. */
+    @Tag("slow")
+    @Tag("release")
     @Test
     void aProcessServesAndKeepsAWriteThroughAKill() throws IOException {
         ServerOptions options = new ServerOptions(directory).plainStart();
@@ -38,6 +40,7 @@ class EnsembleProcessesTest {
     }
 
     @Tag("slow")
+    @Tag("release")
     @Test
     @Tag("root")
     void aServerThatIsCutOffOrFrozenLeavesTheView() throws Exception {

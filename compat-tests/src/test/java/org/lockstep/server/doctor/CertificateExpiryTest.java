@@ -185,6 +185,7 @@ class CertificateExpiryTest {
         }
     }
 
+    @Tag("release")
     @Test
     void prometheusSeesTheHttpsPortsAndTheirChangedFiles() throws Exception {
         int port = FreePorts.next();

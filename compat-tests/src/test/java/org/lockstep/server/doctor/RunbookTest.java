@@ -56,6 +56,7 @@ import org.lockstep.wire.door.FreePorts;
  * every command on a plain and on a secured ensemble. All commands follow the page's opening block.
  */
 @Tag("slow")
+@Tag("release")
 class RunbookTest {
     private static final int SESSION_MILLIS = 40_000;
     private static final String MEMORY = "admin HOST monitor | grep -e '\"memory_' -e '\"error'";

@@ -16,7 +16,7 @@ import org.lockstep.ensemble.core.member.PlantedBug;
 /** Any of the disks go back to copies of any age, among the usual faults. {@link BranchChecker} has the rules. */
 class RestoredDisksTest {
     private static final long SEEDS = Long.getLong("sim.restoreSeeds", 120);
-    private static final long QUICK_SEEDS = 4;
+    private static final long QUICK_SEEDS = 1;
     private static final String STUCK = "no view of all";
     private static final String MIXED =
             "mixes two histories|overwrites the data of another history|after the restore are lost";

@@ -12,7 +12,7 @@ import org.lockstep.ensemble.core.member.PlantedBug;
 /** The normal budget: {@code -Dsim.seeds=N} seeds of 30 simulated seconds. The quick seeds and every tenth one run twice. */
 class SimulationTest {
     private static final long SEEDS = Long.getLong("sim.seeds", 725);
-    private static final long QUICK_SEEDS = 10;
+    private static final long QUICK_SEEDS = 4;
     private static final long RUN_NANOS = 30 * SimConfig.SECOND;
 
     @Test

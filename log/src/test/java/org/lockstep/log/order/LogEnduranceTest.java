@@ -44,6 +44,7 @@ class LogEnduranceTest {
     @TempDir
     Path dataDir;
 
+    @Tag("release")
     @ParameterizedTest
     @EnumSource(value = FsyncPolicy.class, names = {"DURABLE", "NO_SYNC"})
     void deletingAsMuchAsAppendingKeepsTheFilesBounded(FsyncPolicy policy) throws Exception {

@@ -36,6 +36,7 @@ class UnwrittenPagesTest {
     @TempDir
     Path directory;
 
+    @Tag("release")
     @Test
     void aFileThatEndsBeforeItsLastFreePageIsSound() throws IOException {
         int shortFiles = 0;

@@ -171,6 +171,7 @@ class InboundTest {
 
     /** Slots of all sizes and rows, shown torn and in any order: all come, in order, whole, and none is claimed too early. */
     @Tag("slow")
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(ints = {1, 5, 16, 300})
     void tornAndReorderedWritesOnlyDelay(int pieceBytesMax) {

@@ -100,6 +100,7 @@ class DamageTest {
         }
     }
 
+    @Tag("release")
     @Test
     @Tag("slow")
     void aFlippedBitInTheLogIsDetectedOrHarmless() throws Exception {

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class OwnRemovalsTest {
     @TempDir
     Path data;
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"delete, false", "move, false", "delete, true", "move, true"})
     void anotherThreadNeverSeesTheFileAsMissing(String how, boolean isReopening) throws Exception {

@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.frontend.audit.AuditLog;
 import org.lockstep.state.StateOptions;
@@ -135,6 +136,7 @@ class KeeperClientsTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aLowDiskLowersLimitsInsteadOfRefusingThem() throws Exception {
         try (RawClient client = server.connect()) {

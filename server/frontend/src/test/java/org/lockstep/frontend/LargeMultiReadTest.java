@@ -129,6 +129,8 @@ class LargeMultiReadTest {
         assertEquals(RawClient.EVENT_XID, clickHouse.answer().xid());
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void aHugeReadBeginsWhenTheOneBeforeItHasEnded() throws Exception {
         String data = "x".repeat(300);
@@ -150,6 +152,7 @@ class LargeMultiReadTest {
     }
 
     @Tag("slow")
+    @Tag("release")
     @Test
     void aRequestThatFillsHalfOfTheInputBudgetHoldsUpNoLargeWrite() throws Exception {
         String path = "/" + "p".repeat(10_000);
@@ -224,6 +227,8 @@ class LargeMultiReadTest {
         assertEquals(List.of("lock"), ordinary.answer().body().readStrings());
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void zooKeepersKeysDoNotLimitClickHouse() throws Exception {
         rig.run(() -> server.state.limitMultiReads(new MultiReadLimits(1, 1)));
@@ -234,6 +239,7 @@ class LargeMultiReadTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void stalledMultiReadsDoNotKeepOtherStreamedRepliesWaiting() throws Exception {
         ordinary.call(OpCode.SET_DATA, setBody("/a", LARGE));

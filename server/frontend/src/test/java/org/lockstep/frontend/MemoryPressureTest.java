@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
@@ -167,6 +168,8 @@ class MemoryPressureTest {
         assertEquals(ErrorCode.OK, waiting.answer().err());
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void clientsThatReadSlowlyStayConnectedWhileOthersWait() throws Exception {
         RawClient waiting = connect();
@@ -226,6 +229,7 @@ class MemoryPressureTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void clientsThatDoNotReadGiveWayToOneThatWaitsForALargeReply() throws Exception {
         RawClient reader = connect();

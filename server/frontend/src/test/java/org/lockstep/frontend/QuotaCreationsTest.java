@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.OpCode;
@@ -66,6 +67,8 @@ class QuotaCreationsTest {
         assertEquals(before + 5, rig.orderedCount());
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void aSubtreeThatIsTooLargeIsReported() throws Exception {
         String parent = "/q0/" + "n".repeat(1_000_000);

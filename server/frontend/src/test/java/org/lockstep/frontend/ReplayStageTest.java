@@ -107,6 +107,8 @@ class ReplayStageTest {
         return zxid;
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void aClientThatFreezesWithManyRequestsBehindItsReplayLosesItsSession() throws Exception {
         setWatches(writeBacklog(), List.of(), List.of("/a"));
@@ -150,6 +152,8 @@ class ReplayStageTest {
         return listener.answer().zxid() < writer.answer().zxid();
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void aGapIsCountedEvenIfTheReplayNeverEnds() throws Exception {
         long zxid = writer.lastZxid;
@@ -163,6 +167,8 @@ class ReplayStageTest {
         assertEquals(1, counter("gaps"));
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void aKeptConnectionIsClosedIfTheJournalOvertakesItsReplay() throws Exception {
         long zxid = writeBacklog();
@@ -182,6 +188,7 @@ class ReplayStageTest {
         rig.run(() -> server.frontend.sessions().connectionOf(listener.sessionId).restoringWatches = value);
     }
 
+    @Tag("slow")
     @Test
     void aClientThatDoesNotReadIsPacedAndMissesNothing() throws Exception {
         long zxid = writeBacklog();

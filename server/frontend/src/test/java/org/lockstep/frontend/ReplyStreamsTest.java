@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
@@ -57,6 +58,8 @@ class ReplyStreamsTest {
         assertEquals(ErrorCode.OK, client.ping());
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void aListingDoesNotOvertakeAReplyThatWaitsForABarrier() throws Exception {
         rig.run(() -> server.state.barrierPaths().set(List.of("/lock")));
@@ -73,6 +76,7 @@ class ReplyStreamsTest {
         assertEquals(CHILDREN, client.answer().body().readStrings().size());
     }
 
+    @Tag("slow")
     @Test
     void aClientThatStopsReadingIsDisconnected() throws Exception {
         for (int i = 0; i < 8; i++) { // more than any socket buffer holds
@@ -89,6 +93,8 @@ class ReplyStreamsTest {
         });
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void splicedDataKeepsItsPlaceAndItsVersion() throws Exception {
         List<String> values = List.of("a".repeat(500_000), "small", "b".repeat(8191), "c".repeat(8192));

@@ -73,6 +73,7 @@ class UnreadOutputTest {
         return rig.on(() -> rig.server(1).frontend.connectionCount());
     }
 
+    @Tag("slow")
     @Test
     void theOneForWhomMostWaitsGoesAndTheOthersStay() throws Exception {
         try (RawClient much = watching(BUSY, CALM); RawClient little = watching(CALM); RawClient none = watching()) {
@@ -127,6 +128,7 @@ class UnreadOutputTest {
     }
 
     /** What clients have read by now does not count, however much it was. */
+    @Tag("release")
     @Test
     @Tag("slow")
     void whoReadsStays() throws Exception {

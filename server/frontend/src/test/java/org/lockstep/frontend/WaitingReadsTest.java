@@ -92,6 +92,7 @@ class WaitingReadsTest {
         }
     }
 
+    @Tag("release")
     @Test
     void eachTakesItsShareAllTogetherTakeTheirsAndTheOthersAreServed() throws Exception {
         Hog first = new Hog();

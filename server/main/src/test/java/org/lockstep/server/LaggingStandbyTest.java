@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.server.ensemble.EmbeddedEnsemble;
@@ -18,6 +19,7 @@ class LaggingStandbyTest {
     private static final List<Integer> MEMBERS = List.of(1, 2);
     private static final int FAR_BEHIND_MEGABYTES = 30;
 
+    @Tag("slow")
     @Test
     void noMemberMayStopUntilTheStandbyHasCaughtUp(@TempDir Path dir) throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "no-sync", 3)

@@ -12,7 +12,7 @@ import org.lockstep.ensemble.sim.LevelPlan;
 /** The normal budget: {@code -Dreplica.seeds=N} seeds of 30 simulated seconds and more. The quick seeds and every tenth one run twice. */
 class SimulationTest {
     static final long SEEDS = Long.getLong("replica.seeds", 290);
-    private static final long QUICK_SEEDS = 4;
+    private static final long QUICK_SEEDS = 2;
     private static final long RUN_NANOS = 30 * World.SECOND;
 
     @Test

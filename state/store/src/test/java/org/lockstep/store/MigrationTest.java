@@ -56,6 +56,7 @@ class MigrationTest {
     }
 
     @Tag("slow")
+    @Tag("release")
     @Test
     void keepsTheCheckpointsThatAreWrittenMeanwhile() throws IOException {
         int steps = 0;

@@ -13,6 +13,7 @@ import org.lockstep.bench.results.Table;
 /** The topics in network namespaces, which need root. Only results that hold on a busy machine are checked. */
 @Tag("slow")
 @Tag("root")
+@Tag("release")
 class BystanderTopicsTest {
     @TempDir
     Path directory;
@@ -36,7 +37,6 @@ class BystanderTopicsTest {
     }
 
     @Test
-    @Tag("release")
     void movedWatchesFireAndAbandonedSessionsExpire() throws Exception {
         String table = run("--only fleets --rows mass-expiry,watch-restore --phases calm=0.2 --scale 0.003");
 

@@ -95,6 +95,7 @@ class ComparisonTest {
         }
     }
 
+    @Tag("release")
     @Test
     void theRecipesRun() throws Exception {
         String output = ShortComparison.run(directory, "--sides lockstep --only queue,locks --scale 0.002 --seconds 0.1 --server-heap 256").output();

@@ -60,6 +60,7 @@ class GeneratorTest {
         server.close();
     }
 
+    @Tag("release")
     @Test
     void churnReplacesZnodesAtItsRateAndTheTreeCanBeDeleted() throws IOException {
         InetSocketAddress address = new InetSocketAddress(server.host(), server.port());
@@ -145,6 +146,7 @@ class GeneratorTest {
         assertTrue(Pattern.compile("Session Sets \\(\\d+\\)/\\(0\\):").matcher(sessions).find(), sessions);
     }
 
+    @Tag("release")
     @Test
     void jsonAndHeapAreMachineReadable() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

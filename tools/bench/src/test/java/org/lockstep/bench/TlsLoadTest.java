@@ -29,6 +29,7 @@ import org.lockstep.compat.servers.ServerProcess;
 /** The generator over TLS: what it counts must be what the server did. */
 @Tag("slow")
 @Tag("bench")
+@Tag("release")
 class TlsLoadTest {
     private static final int TIMEOUT_MILLIS = (int) PATIENCE.toMillis();
     private static final int CLIENTS = 30;

@@ -106,6 +106,7 @@ class HostMoveTest {
         retireTheOldServers();
     }
 
+    @Tag("release")
     @Test
     void aListThatDropsHalfOfTheVoters() throws Exception {
         start(NEW, ALL);
@@ -153,6 +154,7 @@ class HostMoveTest {
         assertThrows(ConfigException.class, () -> start(1), "otherwise one step would do");
     }
 
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(strings = {"4, 5, 6", "1, 5, 6"})
     void everyServerHasACopyOfOneDirectory(String serverIds) throws Exception {
@@ -201,6 +203,7 @@ class HostMoveTest {
         assertHaveTheData(List.of(4));
     }
 
+    @Tag("release")
     @Test
     void aMajorityOfOutdatedCopiesDoesNotClaimToLackAMajority() throws Exception {
         List<Integer> copied = List.of(1, 2);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -281,6 +282,7 @@ class LockstepTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void statusCountsTheVotersInForceRatherThanThoseOfTheFile() throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));

@@ -111,6 +111,7 @@ class StatusDiscoveryTest {
         awaitRows(List.of("1 serving", "2 down", "3 unchecked"), address(1));
     }
 
+    @Tag("release")
     @Test
     void linesWithoutClientPortsOnOneHost() throws Exception {
         start(
@@ -127,6 +128,7 @@ class StatusDiscoveryTest {
         assertHealthy(address(3) + "," + address(1) + "," + address(2));
     }
 
+    @Tag("release")
     @Test
     void anUnlistedServerOfAnotherEnsemble() throws Exception {
         start(id -> "127.0.0.1", id -> ";127.0.0.1:" + ports[id], id -> Map.of());
@@ -146,6 +148,7 @@ class StatusDiscoveryTest {
         assertTrue(result.out().contains("3 of 3 voters are serving"), result.out());
     }
 
+    @Tag("release")
     @Test
     void portsThatAcceptOnlyTls() throws Exception {
         String store = directory.resolve("store.p12").toString();

@@ -15,12 +15,14 @@ class GettingStartedTest {
 
     private final ThreeHosts hosts = new ThreeHosts();
 
+    @Tag("release")
     @Test
     void theGuidesCommandsPrintWhatItShows() throws Exception {
         hosts.follow(ThreeHosts.page("getting-started/three-hosts.md"));
         hosts.run(directory);
     }
 
+    @Tag("release")
     @Test
     void commandsFindTheTrialEnsembleAndZooKeepersToolsReadItsBackups() throws Exception {
         hosts.step("mkdir lockstep && cd lockstep && tar -xzf ../lockstep-*.tar.gz --strip-components=1", "");

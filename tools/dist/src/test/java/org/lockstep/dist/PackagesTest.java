@@ -39,6 +39,7 @@ class PackagesTest {
         assertTrue(output.contains("== the data has survived"), output);
     }
 
+    @Tag("release")
     @Test
     @Tag("slow")
     @Tag("platform")

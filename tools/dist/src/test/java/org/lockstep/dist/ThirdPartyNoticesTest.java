@@ -21,6 +21,7 @@ class ThirdPartyNoticesTest {
     @TempDir
     Path directory;
 
+    @Tag("release")
     @ParameterizedTest
     @CsvSource({
         "'', META-INF/LICENSE, declares no licence in its POM",

@@ -184,6 +184,7 @@ class BackupDamageTest {
         assertEquals(snapshot + ": intact, restorable at zxid 0x100000007", output.get(1));
     }
 
+    @Tag("slow")
     @Test
     void aRestoreByTimeHasTheWritesThatTheBackupsServerAppliedLate() throws IOException {
         long millis = segments.get(segments.size() - 1).timeMillis();
@@ -200,6 +201,7 @@ class BackupDamageTest {
         assertEquals(FIRST_ZXID, restoreByTime(millis));
     }
 
+    @Tag("slow")
     @Test
     void aRestoreByTimeNeedsOnlyTheNextTenSecondsIntact() throws IOException {
         long millis = segments.get(0).timeMillis() + 10_000;
@@ -302,6 +304,7 @@ class BackupDamageTest {
         assertTrue(output.get(1).contains("the last 100 bytes"), output::toString);
     }
 
+    @Tag("slow")
     @Test
     void aDamagedLogNamesTheLastRestorableMoment() throws IOException {
         KeptOrder last = segments.get(segments.size() - 1);

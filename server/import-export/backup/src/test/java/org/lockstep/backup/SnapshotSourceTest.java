@@ -11,6 +11,7 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,6 +29,7 @@ class SnapshotSourceTest {
         }
     }
 
+    @Tag("slow")
     @Test
     @Timeout(180)
     void aServerThatFallsSilentInItsAnswerIsNotWaitedForForEver() throws IOException {

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.directory.DataDirectory;
@@ -67,6 +68,7 @@ class DoctorTest {
         assertTrue(text.lines().anyMatch(each -> each.matches(line)), line + " is not in\n" + text);
     }
 
+    @Tag("slow")
     @Test
     void zooKeepersFilesAreAWarningAndAnAttemptToRestoreThemIsAnError() throws Exception {
         examine();
@@ -176,6 +178,8 @@ class DoctorTest {
         }
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void aServerWhoseMainThreadIsBlockedIsAnError() throws Exception {
         try (LockstepServer server = start("data")) {

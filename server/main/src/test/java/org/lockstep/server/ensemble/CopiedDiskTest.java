@@ -43,6 +43,7 @@ class CopiedDiskTest {
         assertTrue(refusal.getMessage().contains(reason), refusal.getMessage());
     }
 
+    @Tag("slow")
     @Test
     void anUnusedCopyIsReplacedAndAMembersCopyIsRefused() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3);
@@ -72,6 +73,7 @@ class CopiedDiskTest {
         }
     }
 
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 5})
     @Tag("slow")

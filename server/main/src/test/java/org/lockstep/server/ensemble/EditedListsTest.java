@@ -69,6 +69,7 @@ class EditedListsTest {
         assertEquals("/before", read(4, "/before"));
     }
 
+    @Tag("release")
     @Test
     void threeGrowToFiveAndShrinkInTheOrderOfAStatefulSet() throws Exception {
         ensemble.form();
@@ -94,6 +95,7 @@ class EditedListsTest {
         assertEquals("/five", read(3, "/five"));
     }
 
+    @Tag("release")
     @Test
     void rolesAndAddressesChange() throws Exception {
         ensemble.listing(4, 1, 2, 3, 4);
@@ -127,6 +129,7 @@ class EditedListsTest {
         assertEquals("/before", read(3, "/before"));
     }
 
+    @Tag("release")
     @Test
     void staleFilesDoNotUndoAReconfigButLaterEditsCount() throws Exception {
         ensemble.with("reconfigEnabled", "true").with("skipACL", "yes").form();
@@ -158,6 +161,7 @@ class EditedListsTest {
         awaitMembership(1, 2, 3, 4, 5);
     }
 
+    @Tag("release")
     @Test
     void hostsThatAlwaysHadTheirOwnAddressesGetNoAdvice() throws Exception {
         for (int id = 1; id <= 3; id++) {
@@ -211,6 +215,7 @@ class EditedListsTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aListWaitsForFeatureLevelTwo() throws Exception {
         ensemble.with("featureLevel", "1").listing(1).start(1);

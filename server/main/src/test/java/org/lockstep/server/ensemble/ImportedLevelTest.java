@@ -91,6 +91,7 @@ class ImportedLevelTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aVoterThatDoesNotImportLimitsTheLevelToo() throws Exception {
         ensemble.with(1, "featureLevel", "2");

@@ -35,11 +35,13 @@ class MovedServersTest {
         assertEquals(List.of(), ensemble.failures);
     }
 
+    @Tag("release")
     @Test
     void allAddressesChangeAtOnce() throws Exception {
         restartAllAt(id -> newAddress());
     }
 
+    @Tag("release")
     @Test
     void theAddressesRotate() throws Exception {
         restartAllAt(id -> ensemble.address(id % 3 + 1));
@@ -55,6 +57,7 @@ class MovedServersTest {
         awaitShown(2, "server.3=" + moved);
     }
 
+    @Tag("release")
     @Test
     void unchangedFilesDoNotUndoReconfigsOfEveryAddress() throws Exception {
         List<String> moved = List.of(newAddress(), newAddress(), newAddress());
@@ -75,6 +78,7 @@ class MovedServersTest {
     }
 
     /** The ensemble does not record an observer's file, so nothing stored shows that this one is unchanged. */
+    @Tag("release")
     @Test
     void anObserverWithAWildcardOutlivesEveryServerInItsFile() throws Exception {
         String wildcard = ensemble.address(9).replace("127.0.0.1", "0.0.0.0") + ":observer";
@@ -98,6 +102,7 @@ class MovedServersTest {
         awaitShown(9, ensemble.line(5, "participant"));
     }
 
+    @Tag("release")
     @Test
     void anObserverThatSpellsTheVotersDifferentlyShowsTheMembership() throws Exception {
         ensemble.reconfig(1, ensemble.line(9, "observer"), null);

@@ -93,6 +93,7 @@ class PinnedStandbyTest {
         }
     }
 
+    @Tag("release")
     @Test
     @Tag("slow")
     void itsLogStaysSmallAndIsEnoughToJoin() throws Exception {

@@ -24,6 +24,7 @@ class PlannedStopTest {
     @TempDir
     Path dir;
 
+    @Tag("slow")
     @Test
     void aMemberLeavesTheViewAndAnswersWhatItApplied() throws Exception {
         try (EmbeddedEnsemble ensemble =

@@ -111,6 +111,7 @@ class ReplicatedSettingsTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aFeatureLevelIsActivatedOnlyWhenAllServersAllowIt() throws Exception {
         try (LogLines log = new LogLines();
@@ -168,6 +169,7 @@ class ReplicatedSettingsTest {
     }
 
     /** The observer forwards the request, and a restarted voter receives it from the log. */
+    @Tag("release")
     @Test
     void aRequestThatOneServerAcceptsReachesServersWithASmallerMaxBuffer() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4)) {

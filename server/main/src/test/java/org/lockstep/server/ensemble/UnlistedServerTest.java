@@ -15,6 +15,7 @@ import org.lockstep.server.serving.TestClient;
 
 /** A server that the ensemble does not list, yet or any more, follows it and serves clients without a vote. */
 @Tag("slow")
+@Tag("release")
 class UnlistedServerTest {
     private static final int EXTRA = 4;
 

@@ -18,6 +18,7 @@ class ShutdownTest {
     Path dir;
 
     @Tag("slow")
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync", "write-barrier"})
     void aServerThatStopsUnderLoadReportsNoFailure(String policy) throws Exception {

@@ -268,6 +268,7 @@ class CheckpointTest {
 
     /** One command may make tens of thousands of nodes: they leave the heap soon after the base has them. */
     @Tag("slow")
+    @Tag("release")
     @Test
     void whatLargeCommandsMakeDoesNotPileUp() {
         Rig rig = new Rig();

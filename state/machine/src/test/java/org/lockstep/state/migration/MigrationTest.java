@@ -12,6 +12,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.AclList;
 import org.lockstep.state.Node;
@@ -126,6 +127,8 @@ class MigrationTest {
     }
 
     /** At level 6 the statistics lack the leaves, because a server of 0.7.0 that applies the same log must come to the same znode. */
+    @Tag("slow")
+    @Tag("release")
     @Test
     void aQuotaOnATooLargeSubtreeIsCountedInFullOnlyFromLevel7() {
         copy();

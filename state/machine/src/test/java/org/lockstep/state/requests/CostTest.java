@@ -64,6 +64,7 @@ class CostTest {
     }
 
     /** Each level is watched, and has a quota's path whose String.hashCode is that of the level. */
+    @Tag("release")
     @Test
     void writesDeepDownBelowAsManyWatches() throws Exception {
         Recorder recorder = new Recorder();

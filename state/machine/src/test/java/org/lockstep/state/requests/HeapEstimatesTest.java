@@ -36,6 +36,7 @@ class HeapEstimatesTest {
 
     private final Watches watches = new Watches(new AccessControl());
 
+    @Tag("release")
     @ParameterizedTest
     @CsvSource({
         "data, 1, 100000, /a",
@@ -75,6 +76,7 @@ class HeapEstimatesTest {
     }
 
     /** After a restart, these paths are all that the heap holds of the tree. */
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(strings = {"ephemeral", "container", "quota"})
     void keptPaths(String kind) {

@@ -110,6 +110,7 @@ class PreparationTest {
     }
 
     @Tag("slow")
+    @Tag("release")
     @Test
     void aCount() {
         RandomCommands.forSeeds(10, seed -> {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Turn;
@@ -28,6 +29,8 @@ class SubtreeCountTest {
     private Checkpoint frozen;
     private boolean isWritten;
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void thePathsOfAllParentsNeedNotFitInTheHeap() {
         rig.made("/t", 0);
@@ -35,6 +38,8 @@ class SubtreeCountTest {
         assertEquals(68, rig.countBelow("/t"));
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void aCountThatIsOverrunByNewParentsFailsOnce() {
         rig.made("/t", 0);
@@ -46,6 +51,7 @@ class SubtreeCountTest {
         assertEquals(68, rig.countBelow("/t"));
     }
 
+    @Tag("slow")
     @Test
     void itIsExactAmidWritesRollbacksAndCheckpoints() {
         for (int seed = 0; seed < 25; seed++) {

@@ -136,6 +136,7 @@ class TouchedDataTest {
     }
 
     @Tag("slow")
+    @Tag("release")
     @ParameterizedTest
     @EnumSource
     void theHeapStaysWithinTheCacheAndResultsAreTheSame(Scenario scenario) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.bench.EmbeddedServer;
@@ -12,6 +13,8 @@ import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.server.LockstepServer;
 
 class OverloadTest {
+    @Tag("slow")
+    @Tag("bench")
     @Test
     void onlyAnExpiredSessionCountsAsLost(@TempDir Path directory) throws Exception {
         int timeoutMillis = (int) ServerProcess.PATIENCE.toMillis();
