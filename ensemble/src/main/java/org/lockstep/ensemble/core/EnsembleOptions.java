@@ -73,13 +73,6 @@ public record EnsembleOptions(List<Integer> voterIds, FsyncPolicy policy, long h
                 value, observerIds, lag);
     }
 
-    /** The same with this {@link #bootstrapExpect}. */
-    public EnsembleOptions withBootstrapExpect(int value) {
-        return new EnsembleOptions(voterIds, policy, heartbeatNanos, failureTimeoutNanos, slowTimeoutNanos, restartGraceNanos,
-                flushIntervalNanos, patienceNanos, minView, value, windowSlots, windowBytes, slotBytesMax, ensembleId,
-                minViewOfOthers, observerIds, lag);
-    }
-
     /** The same with this {@link #lag}. */
     public EnsembleOptions withLag(LagOptions value) {
         return new EnsembleOptions(voterIds, policy, heartbeatNanos, failureTimeoutNanos, slowTimeoutNanos, restartGraceNanos,

@@ -27,7 +27,6 @@ import org.lockstep.server.config.ConfigChange;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
-import org.lockstep.server.config.Setting;
 import org.lockstep.server.handover.HandoverSink;
 import org.lockstep.server.process.Failures;
 import org.lockstep.server.storage.DataCustody;
@@ -193,12 +192,7 @@ final class ServerHost implements Host, AutoCloseable {
     public NodeOptions options() {
         ServerConfig now = config();
         return new NodeOptions(
-                configured,
-                now.dataDir(),
-                now.clientPort(),
-                now.reconfigEnabled(),
-                now.standaloneEnabled(),
-                now.given().contains(Setting.BOOTSTRAP_EXPECT));
+                configured, now.dataDir(), now.clientPort(), now.reconfigEnabled(), now.standaloneEnabled());
     }
 
     @Override

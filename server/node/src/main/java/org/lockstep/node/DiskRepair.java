@@ -77,9 +77,6 @@ final class DiskRepair {
 
     private OpenDisk openWith(MemberLog log, LostWrites lostWrites, @Nullable ViewRecord lastDecided) {
         takeImport(log);
-        if (UnusedStandalone.isSuccessor(log)) {
-            membership.foundWithMajority();
-        }
         long startNanos = platform.loop().nanoTime();
         StoredState stored = openState();
         StateMachine state = stored.load();
@@ -128,14 +125,10 @@ final class DiskRepair {
         log.close();
         if (other.isPresent()) {
             storage.replaceCopy(other.getAsInt(), hasView);
-            return openLog();
+        } else {
+            storage.replaceUnused();
         }
-        storage.replaceUnused();
-        MemberLog blank = openLog();
-        return closingOnFailure(blank, () -> {
-            UnusedStandalone.markSuccessor(blank);
-            return blank;
-        });
+        return openLog();
     }
 
     private MemberLog openLog() {

@@ -36,19 +36,14 @@ final class FoundingGuard {
     private static final long CONTACTS_VERSION = -1;
 
     private final EnsembleConfig configured;
-    private final int expected;
     private final @Nullable Members remembered;
     private final String rememberedIn;
     private final boolean hasJoined;
     private boolean warned;
 
-    /**
-     * @param expected how many empty voters the core waits for
-     * @param hasJoined this disk has already met its ensemble, and never founds another
-     */
-    FoundingGuard(EnsembleConfig configured, int expected, MembershipFiles files, boolean hasJoined) {
+    /** @param hasJoined this disk has already met its ensemble, and never founds another */
+    FoundingGuard(EnsembleConfig configured, MembershipFiles files, boolean hasJoined) {
         this.configured = configured;
-        this.expected = expected;
         this.remembered = files.remembered();
         this.rememberedIn = files.rememberedIn();
         this.hasJoined = hasJoined;
@@ -91,7 +86,7 @@ final class FoundingGuard {
     /** Servers that the core itself waits for count as present, so that an ordinary first start is not delayed. */
     private IntPredicate present(EnsembleMember core) {
         List<Integer> voterIds = configured.voterIds();
-        boolean expectsAll = expected == voterIds.size();
+        boolean expectsAll = configured.bootstrapExpect() == voterIds.size();
         List<Integer> withoutView = core.standing().contacts().withoutView();
         return id -> withoutView.contains(id) || expectsAll && voterIds.contains(id);
     }

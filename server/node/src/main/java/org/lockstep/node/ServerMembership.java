@@ -65,7 +65,6 @@ final class ServerMembership {
     /** This server belongs to an ensemble that found it, although its zoo.cfg lists no other server. */
     private boolean joined;
 
-    private boolean foundsWithMajority;
     private @Nullable FoundingGuard guard;
 
     /**
@@ -113,11 +112,6 @@ final class ServerMembership {
         options = core.withObservers(servers.observerIds())
                 .withLag(alone ? LagOptions.OFF : core.lag())
                 .withMinViewOfOthers(configured.isMajorityView() ? 0 : configured.minView());
-    }
-
-    /** Makes a majority the default of {@code bootstrap.expect}. It still waits for {@code bootstrap.wait}. */
-    void foundWithMajority() {
-        foundsWithMajority = !config.bootstrapExpectGiven();
     }
 
     /** The ensemble as zoo.cfg lists it. */
@@ -370,13 +364,8 @@ final class ServerMembership {
         if (follows && !options.voterIds().contains(ensemble.myId())) {
             observerIds.add(ensemble.myId());
         }
-        int expected = foundsWithMajority
-                ? Math.max(options.voterIds().size() / 2 + 1, Math.min(options.minView(), options.bootstrapExpect()))
-                : options.bootstrapExpect();
         EnsembleMember core = new EnsembleMember(
-                self,
-                options.withObservers(List.copyOf(observerIds)).withBootstrapExpect(expected),
-                new StandaloneGrowth(self).renamed(found));
+                self, options.withObservers(List.copyOf(observerIds)), new StandaloneGrowth(self).renamed(found));
         if (!ensemble.standalone()) {
             core.handle(new Input.Adopt(configured.roster(0)));
         }
@@ -387,7 +376,7 @@ final class ServerMembership {
         if (found.decided() == null
                 && found.applied().position().equals(Position.START)
                 && configured.bootstrapWaitMillis() > 0) {
-            guard = new FoundingGuard(configured, expected, files, joined);
+            guard = new FoundingGuard(configured, files, joined);
             guard.prepare(core, trusted);
         }
         return core;

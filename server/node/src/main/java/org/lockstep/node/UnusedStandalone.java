@@ -25,8 +25,6 @@ import org.slf4j.LoggerFactory;
  * Recognizes the data directory of a server that has only run standalone, and holds nothing but sessions. Packages
  * start such servers before their list is written. With a list, the directory counts as empty, or each server would
  * defend an ensemble of its own. In any doubt the directory is kept.
- *
- * <p>Such a server has been serving, so the disk that takes its place founds the ensemble with a majority.
  */
 @NullMarked
 final class UnusedStandalone {
@@ -35,7 +33,6 @@ final class UnusedStandalone {
     private static final int LOG_BYTES_MAX = 8 << 20;
 
     private static final int ZNODES_MAX = 10_000;
-    private static final String RECORD = "replaces-unused-standalone";
 
     private final Storage storage;
     private final OwnerRecord owner;
@@ -47,15 +44,6 @@ final class UnusedStandalone {
         this.owner = owner;
         this.log = log;
         this.found = log.recovered();
-    }
-
-    /** Marks the log of the disk that has taken the place of such a directory. */
-    static void markSuccessor(MemberLog log) {
-        log.putRecord(RECORD, new byte[1]);
-    }
-
-    static boolean isSuccessor(MemberLog log) {
-        return log.record(RECORD) != null;
     }
 
     /** Whether the directory is to be replaced by an empty one under this configuration. The state must be closed. */

@@ -29,7 +29,6 @@ final class SimHost implements Host {
                 Path.of("data"),
                 0,
                 simulation.config().changesMembership(),
-                false,
                 false);
         node = new Node(this);
     }

@@ -86,31 +86,12 @@ class StartedAloneTest {
         assertEquals("session expired", refusal.getMessage());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"1", "2", "1 2"})
-    void aMajorityGoesAheadIfOneOfThemRanAloneUnused(String unused) throws Exception {
-        ensemble.with("bootstrap.wait", "200");
-        for (int id : ids(unused)) {
-            startAlone(id);
-            ensemble.stop(id);
-            list(id);
-            assertRefusesClients(id);
-            ensemble.stop(id); // the next start finds an empty directory
-        }
-        list(1, 2);
-        ensemble.awaitView(1, 1, 2);
-        ensemble.create(1, "/shared");
-        list(3);
-        assertTrue(ensemble.has(3, "/shared"));
-    }
-
     @Test
-    void anExplicitBootstrapExpectMakesUnusedServersWaitForTheData() throws Exception {
+    void unusedServersWaitForAllVotersBecauseTheLastMayHoldData() throws Exception {
         ensemble.with("bootstrap.wait", "200");
         startAlone(1, 2, 3);
         ensemble.create(1, "/kept");
         List.of(1, 2, 3).forEach(ensemble::stop);
-        ensemble.with("bootstrap.expect", "3");
         list(2, 3);
         ensemble.await(
                 "they wait or serve",
@@ -122,11 +103,12 @@ class StartedAloneTest {
     }
 
     @Test
-    void dataThatComesAfterTheMajorityHasGoneAheadIsKept() throws Exception {
+    void dataThatComesAfterALoweredBootstrapExpectIsKept() throws Exception {
         ensemble.with("bootstrap.wait", "200");
         startAlone(1, 2, 3);
         ensemble.create(1, "/kept");
         List.of(1, 2, 3).forEach(ensemble::stop);
+        ensemble.with("bootstrap.expect", "2");
         list(2, 3);
         ensemble.awaitView(1, 2, 3);
         list(1);
@@ -238,9 +220,6 @@ class StartedAloneTest {
     @CsvSource({"1, 1 2 3", "1, 2 3 1", "3, 3 2 1", "3, 1 2 3"})
     void theDataOfOneServerSurvivesWhetherItRestartsFirstOrLast(int holder, String order) throws Exception {
         int[] ids = ids(order);
-        if (holder != ids[0]) {
-            ensemble.with("bootstrap.wait", "3600000");
-        }
         startAlone(1, 2, 3);
         ensemble.create(holder, "/kept");
         for (int id : ids) {

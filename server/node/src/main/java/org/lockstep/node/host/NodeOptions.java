@@ -10,13 +10,7 @@ import org.lockstep.server.config.EnsembleConfig;
  * @param configured the ensemble as zoo.cfg lists it
  * @param dataDir for messages
  * @param clientPort the configured one; not positive if there is none
- * @param bootstrapExpectGiven whether the operator has set {@code bootstrap.expect}
  */
 @NullMarked
 public record NodeOptions(
-        EnsembleConfig configured,
-        Path dataDir,
-        int clientPort,
-        boolean reconfigEnabled,
-        boolean standaloneEnabled,
-        boolean bootstrapExpectGiven) {}
+        EnsembleConfig configured, Path dataDir, int clientPort, boolean reconfigEnabled, boolean standaloneEnabled) {}
