@@ -13,4 +13,9 @@ class ClientTextTest {
         assertEquals("x".repeat(200) + "...", ClientText.shown("x".repeat(1000)));
         assertNull(ClientText.shown(null));
     }
+
+    @Test
+    void hasNoFormatCharacters() {
+        assertEquals("/a?b?c?d?", ClientText.shown("/a\u202eb\u2066c\u200bd" + Character.toString(0xe0041)));
+    }
 }

@@ -272,6 +272,7 @@ class PageTest {
             assertEquals("Not valid JSON:\n{\"a\":1,}", jsonView(browser, "/json/invalid", "{\"a\":1,}"));
             String deep = "[".repeat(2_000) + "]".repeat(2_000);
             assertEquals(deep, jsonView(browser, "/json/deep", deep).replaceAll("\\s", ""));
+            assertEquals("\"a\ufffdb\"", jsonView(browser, "/json/format", "\"a\u202eb\""));
             assertTrue(jsonView(browser, "/json/large", "1".repeat(70_000)).startsWith("Too large to format as JSON."));
             assertEquals(List.of(), browser.complaints);
         }
@@ -287,7 +288,7 @@ class PageTest {
 
     @Test
     void theTreeMarksTheSelection(@TempDir Path profile) throws Exception {
-        for (String path : List.of("/selection", "/selection/a", "/selection/a/deep", "/selection/b")) {
+        for (String path : List.of("/selection", "/selection/a", "/selection/a/deep", "/selection/b", "/selection/c\u202ed")) {
             create(path, "");
         }
         try (Browser browser = new Browser(profile)) {
@@ -300,6 +301,9 @@ class PageTest {
                     browser.run(background.formatted(treeButton("/selection/b"))));
             browser.run("history.back()");
             awaitSelection(browser, "/selection/a/deep");
+            browser.run(treeButton("/selection/c\u202ed") + ".click()");
+            browser.await("document.getElementById('path').textContent == '/selection/c\ufffdd'");
+            assertEquals("c\ufffdd", browser.run(treeButton("/selection/c\u202ed") + ".textContent").textValue());
             assertEquals(List.of(), browser.complaints);
         }
     }

@@ -38,8 +38,8 @@ import org.lockstep.wire.door.FreePorts;
 /** Whatever is sent to any port of a server begins no line of its log or audit log, and no secret gets into either. */
 @Tag("slow")
 class ForgedLinesTest {
-    private static final String FORGERY = "x\nFORGED\rFORGED\u2028FORGED\tFORGED";
-    private static final Pattern FORGED = Pattern.compile(".*[\\v\\t]FORGED");
+    private static final String FORGERY = "x\nFORGED\rFORGED\u2028FORGED\tFORGED\u202eFORGED";
+    private static final Pattern FORGED = Pattern.compile(".*[\\v\\t\\p{Cf}]FORGED");
     private static final String PASSWORD = "open-sesame";
     /** The JDK quotes this field when it refuses it, before it has looked at any password. */
     private static final byte[] TOKEN = ("charset=\"" + FORGERY + "\",response=" + PASSWORD).getBytes(StandardCharsets.UTF_8);
@@ -139,7 +139,7 @@ class ForgedLinesTest {
     /** Unicode's line separator is one that a node's name may have. */
     @Test
     void aQuota() throws Exception {
-        String path = "/q\u2028FORGED";
+        String path = "/q\u2028FORGED\u202eFORGED";
         try (RawClient client = session()) {
             create(client, path, "");
             create(client, "/zookeeper/quota" + path, "");

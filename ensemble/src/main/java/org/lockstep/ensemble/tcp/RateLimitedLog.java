@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 final class RateLimitedLog {
     private static final int KINDS_MAX = 256;
     /** Lines quote strangers: their tokens, certificates and refusals. None may begin a line of his own. */
-    private static final Pattern UNFIT = Pattern.compile("[\\p{Cc}\\v]");
+    private static final Pattern UNFIT = Pattern.compile("[\\p{Cc}\\p{Cf}\\v]");
 
     private final LogLimiter limiter = new LogLimiter(1, KINDS_MAX);
     private final Logger log;

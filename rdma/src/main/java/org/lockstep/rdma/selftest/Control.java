@@ -142,7 +142,7 @@ final class Control implements AutoCloseable {
         try {
             out.writeUTF(mine);
             out.flush();
-            String theirs = in.readUTF().replaceAll("[\\p{Cc}&&[^\n]]", "?");
+            String theirs = in.readUTF().replaceAll("[\\p{Cc}\\p{Cf}&&[^\n]]", "?");
             return listens ? List.of(mine, theirs) : List.of(theirs, mine);
         } catch (IOException e) {
             throw new IOException("the other host has stopped responding (" + e + ")", e);

@@ -1,7 +1,5 @@
 package org.lockstep.cli;
 
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -81,8 +79,8 @@ public final class Lockstep extends Tool {
                 .setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true)
                 .setUnmatchedOptionsAllowedAsOptionParameters(false)
-                .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
-                .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
+                .setOut(new TerminalWriter(System.out))
+                .setErr(new TerminalWriter(System.err))
                 .setParameterExceptionHandler(new UsageErrors());
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.lockstep.wire.ClientText;
 
 /**
  * {@code dump}: the sessions and ephemerals of the whole ensemble, and this server's connections. A session's ephemerals are
@@ -52,7 +53,7 @@ final class DumpText {
     }
 
     static String indented(String text) {
-        return "\t" + text + "\n";
+        return "\t" + ClientText.inOneLine(text) + "\n";
     }
 
     static String hex(long sessionId) {

@@ -9,6 +9,7 @@ import org.lockstep.frontend.stats.NamespaceBytes.Total;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.config.TlsConfig.ClientAuth;
 import org.lockstep.state.acl.Identities;
+import org.lockstep.wire.ClientText;
 import org.lockstep.wire.Perms;
 
 /** The value of a metric that is split by top-level znode. */
@@ -19,7 +20,7 @@ public record NamespaceTotals(Collection<Total> totals) {
         boolean showsNames = admitsAnonymousClients(server.config()) && server.rootAllows(Perms.READ, Identities.NONE);
         Map<String, Total> byName = new TreeMap<>();
         for (Total total : counted.totals()) {
-            String name = showsNames ? total.namespace() : NamespaceBytes.OTHER;
+            String name = showsNames ? ClientText.inOneLine(total.namespace()) : NamespaceBytes.OTHER;
             byName.merge(
                     name,
                     new Total(name, total.requests(), total.bytes()),

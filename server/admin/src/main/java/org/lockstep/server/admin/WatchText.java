@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.lockstep.state.watches.WatchCursor;
+import org.lockstep.wire.ClientText;
 
 /** {@code wchs}, {@code wchc} and {@code wchp}. They tell of the data table only, as in ZooKeeper. */
 final class WatchText {
@@ -46,7 +47,7 @@ final class WatchText {
         String format(SessionPath watch) {
             String previous = current;
             current = heading.apply(watch);
-            return (current.equals(previous) ? "" : current + "\n") + indented(item.apply(watch));
+            return (current.equals(previous) ? "" : ClientText.inOneLine(current) + "\n") + indented(item.apply(watch));
         }
     }
 }

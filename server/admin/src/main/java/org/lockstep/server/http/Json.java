@@ -18,11 +18,12 @@ import java.util.Map;
 /** Writes maps, lists, numbers and words as ZooKeeper lays its answers out: there are scripts that look for whole lines. */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonEscapes ESCAPES = new JsonEscapes();
 
     private Json() {}
 
     static JsonGenerator generator(OutputStream out) throws IOException {
-        return FACTORY.createGenerator(out).useDefaultPrettyPrinter();
+        return FACTORY.createGenerator(out).setCharacterEscapes(ESCAPES).useDefaultPrettyPrinter();
     }
 
     static byte[] bytes(Object value) {

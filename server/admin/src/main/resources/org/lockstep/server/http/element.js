@@ -3,12 +3,15 @@
 
 const byId = id => document.getElementById(id);
 
+/** Format characters are invisible or reorder the text around them, so that one name could pass for another. */
+const visible = text => text.replace(/\p{Cf}/gu, '\ufffd');
+
 function element(name, attributes = {}, ...children) {
     const made = document.createElement(name);
     for (const [key, value] of Object.entries(attributes)) {
         made.setAttribute(key, value);
     }
-    made.append(...children);
+    made.append(...children.map(child => typeof child === 'string' ? visible(child) : child));
     return made;
 }
 

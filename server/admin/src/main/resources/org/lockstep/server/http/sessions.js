@@ -86,7 +86,7 @@ async function show(after) {
     byId('find').value = find;
     const answer = await request('page/sessions', after ? {find, after} : {find}).catch(failure => ({error: failure.message, sessions: []}));
     if (number === requests) {
-        byId('error').textContent = answer.error ?? '';
+        byId('error').textContent = visible(answer.error ?? '');
         showTable(answer);
         showDetails(answer);
         byId('note').textContent = answer.error ? '' : notes(answer, find);
@@ -103,7 +103,7 @@ byId('search').addEventListener('submit', event => {
 });
 byId('next').addEventListener('click', () => show(nextPage));
 onSignIn(who => {
-    byId('who').textContent = 'Viewing sessions ' + who;
+    byId('who').textContent = 'Viewing sessions ' + visible(who);
     show();
 });
 addEventListener('hashchange', () => show());

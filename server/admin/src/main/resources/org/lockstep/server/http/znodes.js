@@ -167,7 +167,7 @@ function showData() {
     const truncated = bytes.length < shown.stat.dataLength;
     const format = {text: asText, JSON: asJson, hex: asHex}[byId('form').value];
     byId('size').textContent = shown.stat.dataLength + ' bytes' + (truncated ? ', showing the first ' + bytes.length : '');
-    byId('data').textContent = format(bytes, truncated);
+    byId('data').textContent = visible(format(bytes, truncated));
 }
 
 function pairs(entries) {
@@ -228,8 +228,8 @@ async function show() {
         return;
     }
     shown = node;
-    byId('path').textContent = path;
-    byId('error').textContent = node.error ?? '';
+    byId('path').textContent = visible(path);
+    byId('error').textContent = visible(node.error ?? '');
     byId('node').hidden = !shown?.exists;
     if (shown?.exists) {
         showData();
@@ -249,7 +249,7 @@ function showTree() {
 
 byId('form').addEventListener('change', showData);
 onSignIn(who => {
-    byId('who').textContent = 'Browsing znodes ' + who;
+    byId('who').textContent = 'Browsing znodes ' + visible(who);
     showTree();
     show();
 });

@@ -172,6 +172,13 @@ class FourLetterWordsTest {
     }
 
     @Test
+    void listedPathsHaveNoFormatCharacters() {
+        server.watches.add(Map.entry("/a\u202eb", SID));
+        assertEquals("0x10000256f860000\n\t/a?b\n\n", ask("wchc"));
+        assertEquals("/a?b\n\t0x10000256f860000\n\n", ask("wchp"));
+    }
+
+    @Test
     void confAndDirsTellWhatWasCounted(@TempDir Path dir) throws Exception {
         server.directory = dir;
         assertEquals("datadir_size: 478\nlogdir_size: 512\n", ask("dirs"));

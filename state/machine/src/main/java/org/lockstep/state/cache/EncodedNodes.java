@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.state.Node;
 import org.lockstep.state.NodeCodec;
+import org.lockstep.wire.ClientText;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 
@@ -77,7 +78,7 @@ final class EncodedNodes {
         try {
             return codec.decode(segment, at + HEADER_BYTES + path.length(), shortAt(segment, at + 2));
         } catch (MalformedRecordException e) {
-            throw new IllegalStateException("the cached form of " + path + " cannot be decoded", e);
+            throw new IllegalStateException("the cached form of " + ClientText.shown(path) + " cannot be decoded", e);
         }
     }
 

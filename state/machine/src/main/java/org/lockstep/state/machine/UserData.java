@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.tree.Opening;
 import org.lockstep.state.tree.SystemNodes;
+import org.lockstep.wire.ClientText;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
@@ -43,7 +44,7 @@ public final class UserData {
             int aclVersion = stat.readInt();
             return dataVersion != 0 || aclVersion != (path.equals(Opening.CONFIG_PATH) ? -1 : 0);
         } catch (MalformedRecordException e) {
-            throw new IllegalStateException("cannot read the stat of " + path, e);
+            throw new IllegalStateException("cannot read the stat of " + ClientText.shown(path), e);
         }
     }
 }

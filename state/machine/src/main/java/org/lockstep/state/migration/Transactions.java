@@ -5,6 +5,7 @@ import org.lockstep.state.AclList;
 import org.lockstep.state.Node;
 import org.lockstep.state.Owner;
 import org.lockstep.wire.Acl;
+import org.lockstep.wire.ClientText;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
@@ -93,7 +94,7 @@ public final class Transactions {
 
     private static String requirePath(String path) throws MalformedRecordException {
         if (path == null || path.isEmpty() || path.charAt(0) != '/') {
-            throw new MalformedRecordException("a transaction has the invalid path " + path);
+            throw new MalformedRecordException("a transaction has the invalid path " + ClientText.shown(path));
         }
         return path;
     }
