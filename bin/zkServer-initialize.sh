@@ -86,7 +86,8 @@ if [[ -n $FORCE ]]; then
 fi
 # Otherwise the empty server would wait for the ensemble that it remembers.
 rm -f "$ZOOCFG.members" || echo "Warning: cannot delete $ZOOCFG.members; the server may wait for its previous ensemble." >&2
-mkdir -p "$data" "${log:-$data}" || die 1 "Error: cannot create the directories that $ZOOCFG names."
+# shellcheck disable=SC2174  # only these are private, not their parents
+mkdir -p -m 700 "$data" "${log:-$data}" || die 1 "Error: cannot create the directories that $ZOOCFG names."
 if [[ -n $MYID ]]; then
     echo "$MYID" >"$data/myid" || die 1 "Error: cannot write $data/myid."
     echo "Using myid of $MYID"

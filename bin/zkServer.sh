@@ -293,6 +293,8 @@ start() {
     ready_server
     build_command
     mkdir -p "$ZOO_LOG_DIR" || die 1 "Error: cannot create $ZOO_LOG_DIR; set ZOO_LOG_DIR to a writable directory."
+    # shellcheck disable=SC2174  # only dataDir itself is private, not its parents
+    [[ -n ${ZOOPIDFILE:-} ]] || mkdir -p -m 700 "$DATA_DIR" || die 1 "FAILED TO WRITE PID"
     mkdir -p "$(dirname "$PID_FILE")" || die 1 "FAILED TO WRITE PID"
     # The last words of the run before are often the reason for this one.
     [[ ! -s $OUT ]] || mv "$OUT" "$OUT.1"

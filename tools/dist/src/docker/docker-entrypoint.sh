@@ -143,9 +143,17 @@ if [[ ! -e $CONF/zoo.cfg ]]; then
         exit 3
     fi
     [[ $config == "$CONF/zoo.cfg" ]] || rm -f "$config"
-    print_config >"$config"
+    # It may hold the super user's digest and the passwords of key stores.
+    (umask 077 && print_config >"$config")
     # The command may edit the file. Some volumes do not let root change the owner.
-    ((EUID != 0)) || chown zookeeper:zookeeper "$config" 2>/dev/null || :
+    if ((EUID == 0)) && ! chown zookeeper:zookeeper "$config" 2>/dev/null && drops_root "${1:-}"; then
+        if grep -Eiq '^[^=]*(superDigest|password|secret)[^=]*=' "$config"; then
+            rm -f "$config"
+            echo "Error: zoo.cfg has a secret, but the volume at ${config%/*} does not let root give the file to the user zookeeper. Run the container as a user that can write there (--user, or runAsUser in Kubernetes)." >&2
+            exit 3
+        fi
+        chmod 644 "$config" 2>/dev/null || :
+    fi
 fi
 [[ -e $DATA/myid || ! -w $DATA ]] || echo "${ZOO_MY_ID:-1}" >"$DATA/myid"
 

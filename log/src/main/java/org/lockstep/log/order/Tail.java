@@ -20,6 +20,7 @@ import org.lockstep.files.DurableFiles;
 import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.LmdbEnv;
 import org.lockstep.files.MetaPages;
+import org.lockstep.files.OwnerOnly;
 import org.lockstep.files.StorageOptions;
 
 /**
@@ -118,8 +119,8 @@ public final class Tail implements AutoCloseable {
 
     /** Makes the files of a new log, empty. */
     public static void format(Path logDirectory) throws IOException {
-        Files.createFile(logDirectory.resolve("tail.0"));
-        Files.createFile(logDirectory.resolve("tail.1"));
+        OwnerOnly.ensureFile(logDirectory.resolve("tail.0"));
+        OwnerOnly.ensureFile(logDirectory.resolve("tail.1"));
         DurableFiles.syncDirectory(logDirectory);
     }
 

@@ -9,6 +9,7 @@ import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DurableFiles;
 import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.files.GuardedFiles;
+import org.lockstep.files.OwnerOnly;
 import org.lockstep.files.SetAside;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.log.order.DiskLog;
@@ -56,7 +57,7 @@ final class DirectoryMaker {
         Path draft = held.resolve(DirectoryFormat.NAME + ".new");
         discardUnusedLog(draft);
         DirectoryFormat.deleteDraft(draft);
-        GuardedFiles.run(draft, () -> Files.createDirectory(draft));
+        GuardedFiles.run(draft, () -> OwnerOnly.createDirectory(draft));
         String id = founding.diskId().toString();
         DirectoryFormat.write(draft, id);
         if (hasOwnLogDirectory()) {
@@ -94,7 +95,7 @@ final class DirectoryMaker {
     private void makeLog(Founding founding) throws IOException {
         Path draft = logHeld.resolve(DirectoryFormat.NAME + ".new");
         DirectoryFormat.deleteDraft(draft);
-        Files.createDirectory(draft);
+        OwnerOnly.createDirectory(draft);
         DirectoryFormat.write(draft, founding.diskId().toString());
         fillLog(draft, founding);
         GuardedFiles.move(draft, logHeld.resolve(DirectoryFormat.NAME), StandardCopyOption.ATOMIC_MOVE);

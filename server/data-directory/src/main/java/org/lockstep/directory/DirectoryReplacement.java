@@ -21,6 +21,7 @@ import org.lockstep.files.DataDirectoryException.Kind;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DirectoryLock;
 import org.lockstep.files.DurableFiles;
+import org.lockstep.files.OwnerOnly;
 import org.lockstep.files.StorageOptions;
 
 /**
@@ -74,7 +75,7 @@ public final class DirectoryReplacement {
     /** Deletes what an earlier attempt left, and returns an empty directory for temporary files. */
     public Path begin() throws IOException {
         discard();
-        return Files.createDirectories(dataDir.resolve(STAGING).resolve("scratch"));
+        return OwnerOnly.ensureDirectory(dataDir.resolve(STAGING).resolve("scratch"));
     }
 
     /** Builds the new directory. */

@@ -9,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataDirectoryException.Kind;
 import org.lockstep.files.DurableFiles;
+import org.lockstep.files.OwnerOnly;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +26,7 @@ final class MixedData {
         Path mark = directory.resolve(MARK);
         try {
             if (isMixed && Files.notExists(mark)) {
-                Files.createFile(mark);
+                OwnerOnly.ensureFile(mark);
                 DurableFiles.syncDirectory(directory);
             } else if (!isMixed) {
                 Files.deleteIfExists(mark);

@@ -128,7 +128,7 @@ public final class DirectoryLock implements AutoCloseable {
         Path real;
         try {
             if (!Files.isDirectory(directory)) { // older JDKs refuse a symbolic link to one
-                Files.createDirectories(directory);
+                OwnerOnly.ensureDirectory(directory);
             }
             real = directory.toRealPath();
             if (dataDir != null && Files.isSameFile(dataDir, real)) {

@@ -94,7 +94,7 @@ public final class FileRestorer {
             for (Path directory : recreatedDirectories) {
                 if (Files.notExists(directory)) {
                     restore(directory, () -> {
-                        GuardedFiles.run(directory, () -> Files.createDirectory(directory));
+                        GuardedFiles.run(directory, () -> OwnerOnly.createDirectory(directory));
                         DurableFiles.syncDirectory(directory.resolveSibling(""));
                     });
                 }

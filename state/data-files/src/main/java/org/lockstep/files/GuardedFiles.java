@@ -78,7 +78,7 @@ public final class GuardedFiles {
 
     /** Opens {@code file} for writing, and may create it. */
     public static FileChannel open(Path file, OpenOption... options) throws IOException {
-        return open(file, () -> FileChannel.open(file, options), FileChannel::close);
+        return open(file, () -> OwnerOnly.open(file, options), FileChannel::close);
     }
 
     /** Undoes an {@link Operation} that has opened a file. */

@@ -88,7 +88,8 @@ public final class LmdbEnv implements AutoCloseable {
     private static LmdbEnv openChecked(Path file, long mapBytes, EnvFlags... flags) {
         NativeLibrary.load(file.toAbsolutePath().getParent());
         try {
-            Env.Builder<ByteBuffer> builder = Env.builder().mapSize(mapBytes).maxDbs(TABLES_MAX).maxReaders(READERS_MAX).flags(flags);
+            Env.Builder<ByteBuffer> builder = Env.builder().mapSize(mapBytes).maxDbs(TABLES_MAX).maxReaders(READERS_MAX).flags(flags)
+                    .filePermissions(OwnerOnly.FILE_MODE);
             return new LmdbEnv(file, GuardedFiles.open(file, () -> builder.open(file), Env::close), mapBytes);
         } catch (LmdbException e) {
             throw unusable(file, e);

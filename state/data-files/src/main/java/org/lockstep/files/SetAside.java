@@ -43,7 +43,7 @@ public final class SetAside {
             folder = dataDir.resolve(name + "-" + i);
         }
         Path created = folder;
-        GuardedFiles.run(folder, () -> Files.createDirectory(created));
+        GuardedFiles.run(folder, () -> OwnerOnly.createDirectory(created));
         for (Path file : files) {
             if (Files.exists(file)) {
                 GuardedFiles.move(file, folder.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.backup.KeptOrder;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.files.Checksums;
+import org.lockstep.files.OwnerOnly;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +93,7 @@ final class ReadableRanges {
         Path draft = directory.resolve(FILE + ".new");
         try {
             Files.write(
-                    draft,
+                    OwnerOnly.ensureFile(draft),
                     ranges.entrySet().stream()
                             .map(entry -> lineOf(entry.getKey(), entry.getValue()))
                             .toList());

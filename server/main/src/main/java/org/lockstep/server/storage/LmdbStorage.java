@@ -18,6 +18,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.OwnerOnly;
 import org.lockstep.files.ReserveFile;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.log.order.LmdbLog;
@@ -241,7 +242,7 @@ public final class LmdbStorage implements Storage {
                 .toList();
         try {
             return DeadlyRequests.open(
-                    file,
+                    OwnerOnly.ensureFile(file),
                     directory.bootId(),
                     log.record(DeadlyRequests.RECORD),
                     log.record(DeadlyRequests.HELD_RECORD),

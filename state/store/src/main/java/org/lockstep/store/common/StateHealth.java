@@ -9,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.GuardedFiles;
+import org.lockstep.files.OwnerOnly;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,8 +86,7 @@ public final class StateHealth {
     private void add(int deaths) {
         try {
             GuardedFiles.run(
-                    file,
-                    () -> Files.write(file, new byte[deaths], StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+                    file, () -> Files.write(OwnerOnly.ensureFile(file), new byte[deaths], StandardOpenOption.APPEND));
         } catch (IOException e) {
             LOG.warn("Cannot write {}: {}", file, e.toString());
         }
