@@ -195,12 +195,20 @@ class SaslClientTest {
                 assertEquals(only("carol"), client(kerberized, "carol", KeeperState.SaslAuthenticated).getACL("/hers", null));
                 cleanup.closeAll();
             }
-            try (ServerProcess hostless = server("hostless", jaas, List.of("-Djava.security.krb5.conf=" + kdc.clientConfig,
+            Path otherDefault = Files.writeString(directory.resolve("other-default.conf"),
+                    Files.readString(kdc.clientConfig).replace("default_realm = " + Kdc.REALM, "default_realm = STAFF.EXAMPLE")
+                            + "[domain_realm]\nlocalhost = " + Kdc.REALM + "\n");
+            try (ServerProcess hostless = server("hostless", jaas, List.of("-Djava.security.krb5.conf=" + otherDefault,
                     "-Dzookeeper.security.auth_to_local=RULE:[2:$1@$0](.*@EXAMPLE.COM)s/@.*/-mapped/DEFAULT"),
-                    Map.of("kerberos.removeHostFromPrincipal", "true"))) {
+                    Map.of("kerberos.removeHostFromPrincipal", "true", "kerberos.removeRealmFromPrincipal", "true"))) {
                 ZooKeeper dave = client(hostless, "dave/admin", KeeperState.SaslAuthenticated);
                 dave.create("/his", new byte[0], ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
-                assertEquals(only("dave-mapped@" + Kdc.REALM), dave.getACL("/his", null));
+                assertEquals(only("dave-mapped"), dave.getACL("/his", null));
+
+                // The name "carol" belongs to carol@STAFF.EXAMPLE.
+                ZooKeeper carol = client(hostless, "carol", KeeperState.SaslAuthenticated);
+                carol.create("/hers", new byte[0], ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+                assertEquals(only("carol@" + Kdc.REALM), carol.getACL("/hers", null));
                 cleanup.closeAll();
             }
         } finally {

@@ -2,7 +2,6 @@ package org.lockstep.server.sasl;
 
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
-import java.util.List;
 import java.util.Map;
 import javax.security.auth.Subject;
 import javax.security.auth.kerberos.KerberosPrincipal;
@@ -46,19 +45,19 @@ final class SaslAcceptor {
                 throw new LoginException("the principal " + principal + " has no host part; it must have the form zookeeper/host");
             }
             return new SaslAcceptor(Map.of(), null, subject, principal,
-                    new ClientNames(localRealms(principal), names.removesHost(), names.removesRealm(), names.rules()));
+                    new ClientNames(defaultRealm(), principal.getRealm(), names.removesHost(), names.removesRealm(), names.rules()));
         } catch (LoginException e) {
             throw new ConfigException("section " + section.name() + " of the JAAS file gives this server neither "
                     + "users nor a principal: " + e.getMessage() + "; check its keyTab and principal", e);
         }
     }
 
-    /** ZooKeeper goes by the default realm of krb5.conf. Lockstep has always accepted the realm of its own principal. */
-    private static List<String> localRealms(KerberosPrincipal own) {
+    /** That of krb5.conf; null if it names none. */
+    private static String defaultRealm() {
         try {
-            return List.of(new KerberosPrincipal("anybody").getRealm(), own.getRealm());
+            return new KerberosPrincipal("anybody").getRealm();
         } catch (IllegalArgumentException noDefaultRealm) {
-            return List.of(own.getRealm());
+            return null;
         }
     }
 

@@ -1,7 +1,6 @@
 package org.lockstep.server.sasl;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -54,7 +53,7 @@ public final class SaslLogin implements SaslServers, AutoCloseable {
             return new SaslLogin(SaslAcceptor.ofPasswords(passwords, DIGEST_NAMES));
         }
         SaslAcceptor acceptor = SaslAcceptor.ofKerberos(section,
-                new ClientNames(List.of(), config.removesHost(), config.removesRealm(), config.rules()));
+                new ClientNames(null, null, config.removesHost(), config.removesRealm(), config.rules()));
         LOG.info("SASL authentication of clients enabled: Kerberos, with service principal {}", acceptor.principal());
         return new SaslLogin(acceptor);
     }

@@ -2,8 +2,8 @@ package org.lockstep.server.sasl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
-import java.util.List;
 import java.util.Map;
 import javax.security.auth.callback.Callback;
 import javax.security.sasl.AuthorizeCallback;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ClientCheckTest {
     private static AuthorizeCallback askToBeAdmin(String principal) throws Exception {
         AuthorizeCallback request = new AuthorizeCallback(principal, "admin@EXAMPLE.ORG");
-        new ClientCheck(Map.of(), new ClientNames(List.of("EXAMPLE.ORG"), false, false, null))
+        new ClientCheck(Map.of(), new ClientNames("EXAMPLE.ORG", "EXAMPLE.ORG", false, false, null))
                 .handle(new Callback[] {request});
         return request;
     }
@@ -26,5 +26,13 @@ class ClientCheckTest {
     @Test
     void aPrincipalThatNoRuleCoversIsRefused() throws Exception {
         assertFalse(askToBeAdmin("bob@PARTNER.ORG").isAuthorized());
+    }
+
+    @Test
+    void equalNamesOfTheDefaultRealmAndTheServersRealmAreTwoUsers() {
+        ClientNames names = new ClientNames("STAFF.ORG", "SERVICES.ORG", true, true, null);
+        assertEquals("bob", names.of("bob/host@STAFF.ORG"));
+        assertEquals("bob/host@SERVICES.ORG", names.of("bob/host@SERVICES.ORG"));
+        assertNull(names.of("bob/host@PARTNER.ORG"));
     }
 }
