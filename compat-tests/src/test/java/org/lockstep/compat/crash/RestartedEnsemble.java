@@ -189,7 +189,7 @@ final class RestartedEnsemble {
         }
     }
 
-    private String check(int id, Map<String, Long> acknowledged) {
+    private String check(int id, Map<String, Long> acknowledged) throws InterruptedException {
         try (RawClient client = RawClient.withSession(ports[2 * id], SESSION_MILLIS)) {
             client.call(OpCode.SYNC, new JuteWriter().writeString("/"));
             Map<String, NodeView> tree = NodeView.readTree(client);
@@ -213,6 +213,11 @@ final class RestartedEnsemble {
             int error = client.call(OpCode.CREATE, KilledEnsemble.body("/after-" + id)).error();
             return error == 0 ? null : "server " + id + " answers a create with " + error;
         } catch (IOException e) {
+            // A server reports damage only once it has seen that nobody is overwriting its files.
+            long startNanos = System.nanoTime();
+            while (size == 1 && failures.isEmpty() && System.nanoTime() - startNanos < PATIENCE_NANOS) {
+                Thread.sleep(10);
+            }
             return "server " + id + " does not serve: " + e + " " + failures;
         }
     }

@@ -139,7 +139,7 @@ class RestoreWhileRunningTest {
         startWithCopies(size, false, isBusy);
         restore(Order.COPY_OVER_IN_PLACE, DATA);
         end(ending);
-        if (!hasAnyCrashed()) {
+        if (!isBusy || !hasAnyCrashed()) {
             assertRefused("replaced only in part");
         }
         restore(Order.DELETE_AND_COPY, DATA);
@@ -267,11 +267,9 @@ class RestoreWhileRunningTest {
         load.join();
     }
 
-    /** {@code cp} truncates the files first. A server that reads one just then crashes, or stops for damage. */
+    /** {@code cp} truncates the files first. If LMDB reads the log just then, the system kills the JVM. */
     private static boolean hasCrashed(ServerProcess server) throws IOException {
-        String log = server.log();
-        return Stream.of("unsafe memory access", "SIGBUS", "the state cannot be read")
-                .anyMatch(log::contains);
+        return server.log().contains("SIGBUS");
     }
 
     private boolean hasAnyCrashed() throws IOException {

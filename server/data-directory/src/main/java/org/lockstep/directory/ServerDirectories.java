@@ -4,19 +4,28 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataDirectoryException.Kind;
+import org.lockstep.files.DataFiles;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DirectoryLock;
 import org.lockstep.files.FileRestorer;
+import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.OwnFiles;
 import org.lockstep.files.StorageOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A server's hold on dataDir and dataLogDir, from its start to its end. It outlives each {@link DataDirectory}, so a
@@ -24,6 +33,8 @@ import org.lockstep.files.StorageOptions;
  */
 @NullMarked
 public final class ServerDirectories implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerDirectories.class);
+
     private final DirectoryLock lock;
     private final OwnFiles ownFiles;
     private final FileRestorer restorer;
@@ -139,6 +150,39 @@ public final class ServerDirectories implements AutoCloseable {
                 .map(file -> file + " " + file.length() + " " + file.lastModified())
                 .sorted()
                 .toList();
+    }
+
+    /**
+     * Returns a {@link #check} that also notices writes into the server's own files. Use it only once the log and the
+     * state are closed. It covers the manifest from now on, because the server never writes into that file, and the
+     * other files from its first use.
+     */
+    public BooleanSupplier watchForWrites() {
+        Map<Inode, String> seen = stamps(file -> file.endsWith(DataFiles.MANIFEST_FILE));
+        return () -> {
+            stamps(file -> true).forEach((inode, stamp) -> {
+                if (!stamp.equals(seen.computeIfAbsent(inode, absent -> stamp))) {
+                    GuardedFiles.reportOverwritten(inode.file());
+                }
+            });
+            return check() != null;
+        };
+    }
+
+    private record Inode(Path file, @Nullable Object key) {}
+
+    /** The size and the modification time of these files. */
+    private Map<Inode, String> stamps(Predicate<Path> which) {
+        Map<Inode, String> stamps = new HashMap<>();
+        for (Path file : ownFiles.files().stream().filter(which).toList()) {
+            try {
+                BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+                stamps.put(new Inode(file, found.fileKey()), found.size() + " " + found.lastModifiedTime());
+            } catch (IOException e) {
+                LOG.debug("Cannot read the attributes of {}", file, e);
+            }
+        }
+        return stamps;
     }
 
     /** The log and the state must be closed. */

@@ -29,6 +29,7 @@ import org.lockstep.server.handover.Inheritance;
 import org.lockstep.server.handover.Message;
 import org.lockstep.server.process.Failures;
 import org.lockstep.server.process.JdkAccess;
+import org.lockstep.server.storage.DataCustody;
 import org.lockstep.server.tls.CertificateExpiry;
 import org.lockstep.server.warmup.JoinRehearsal;
 import org.lockstep.state.acl.Identities;
@@ -71,7 +72,7 @@ public final class LockstepServer implements AutoCloseable {
                 stoppedBy = host.custody().replacement();
                 new Thread(() -> giveWay(fatal), "lockstep-replaced").start();
             }
-        } else if (!isRescuing.get() && !host.custody().mustOutlive(cause)) {
+        } else if (!isRescuing.get() && !host.custody().mustOutlive(cause) && !DataCustody.mayComeFromCopy(cause)) {
             fatal.onFatal(what, cause);
         } else if (isRescuing.compareAndSet(false, true)) {
             stoppedBy = cause;
@@ -79,12 +80,19 @@ public final class LockstepServer implements AutoCloseable {
         }
     }
 
-    /** The lock keeps the failed node from being reopened meanwhile. */
+    /** Attends to deleted or overwritten files before the exit. The lock keeps the failed node from being reopened meanwhile. */
     private void rescueFiles(String what, Throwable cause, FatalHandler fatal) {
         try {
             synchronized (this) {
-                host.custody().rescueFiles(cause, () -> node.close(false));
-                closeNow();
+                if (DataCustody.mayComeFromCopy(cause)) {
+                    LOG.warn("Stopped serving: {}: {}", what, cause.getMessage());
+                    host.custody().noteDamage();
+                    node.close(false);
+                    host.custody().watchForCopy();
+                } else {
+                    host.custody().rescueFiles(cause, () -> node.close(false));
+                    closeNow();
+                }
             }
         } catch (RuntimeException e) {
             LOG.error("Cannot restore deleted files: {}", e.getMessage());

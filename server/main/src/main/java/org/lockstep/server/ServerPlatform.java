@@ -185,7 +185,10 @@ final class ServerPlatform implements Platform {
         LmdbStoredState state = storage().state();
         state.room().setFlushWatch(replica.status().flushWatch());
         // In a task of its own, because whoever finds the damage may be in the middle of anything.
-        state.store().onDamage(cause -> main.loop().execute(() -> replica.fail("the state cannot be read", cause)));
+        state.store().onDamage(cause -> {
+            host.custody().noteDamage();
+            main.loop().execute(() -> replica.fail("the state cannot be read", cause));
+        });
         PeerPort peers = Objects.requireNonNull(peerPort);
         clients = main.call(() -> new ClientService(host, main, backend, storage(), credentials, peers));
         settings = new SettingsWatch(

@@ -144,7 +144,7 @@ public final class GuardedFiles {
         });
     }
 
-    /** Reports that {@code file} is intact, but not what the server has written there. */
+    /** Reports that another program has written to {@code file}. */
     public static void reportOverwritten(Path file) {
         Target target = targetOf(file);
         if (target.owner != NOBODY) {

@@ -183,6 +183,11 @@ public final class OwnFiles {
         return Stream.concat(others.keySet().stream(), tables.keySet().stream());
     }
 
+    /** The files of the log and the state, and their labels. */
+    public synchronized List<Path> files() {
+        return all().toList();
+    }
+
     static void release(@Nullable Identity identity) {
         try {
             if (identity != null && identity.channel != null) {
@@ -257,7 +262,7 @@ public final class OwnFiles {
                 .ifPresent(this::noteReplacement);
     }
 
-    /** The server has found content in {@code file} that is intact, but not what it has written there. */
+    /** The server has found that another program has written to {@code file}. */
     synchronized void noteOverwritten(Path file) {
         overwrittenDirectories.add(file.resolveSibling(""));
         noteReplacement(file);

@@ -4,9 +4,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.directory.ServerDirectories;
+import org.lockstep.ensemble.core.LogDamagedException;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataDirectoryException.Kind;
 import org.lockstep.server.ExitCode;
@@ -24,9 +27,12 @@ public final class DataCustody implements AutoCloseable {
     /** A copy counts as complete once nothing has changed for this long. */
     private static final long QUIET_MILLIS = 5000;
 
+    private static final long WATCH_MILLIS = 100;
+
     private final CountDownLatch stopping = new CountDownLatch(1);
     private volatile @Nullable ServerDirectories directories;
     private volatile @Nullable FileWatch fileWatch;
+    private final AtomicReference<@Nullable BooleanSupplier> copyCheck = new AtomicReference<>();
 
     /** Locks the directories at the first call. */
     ServerDirectories take(ServerConfig config) {
@@ -61,6 +67,7 @@ public final class DataCustody implements AutoCloseable {
         if (directories == null) {
             return;
         }
+        watchForCopy(); // or a repair would quarantine the copy's files
         taken().restore();
         for (int attempts = 1; taken().lacksFiles(); attempts++) {
             if (attempts == 1) {
@@ -120,6 +127,37 @@ public final class DataCustody implements AutoCloseable {
             return false;
         }
         return (Failures.exitCodeOf(failure) == ExitCode.DATA_DAMAGED ? taken.check() : taken.replacement()) != null;
+    }
+
+    /** An open file seems damaged. Call this before the files are closed, and {@link #watchForCopy} afterwards. */
+    public void noteDamage() {
+        copyCheck.compareAndSet(null, taken().watchForWrites());
+    }
+
+    /** Whether this is how a server fails when it reads a file that {@code cp} has just truncated. */
+    public static boolean mayComeFromCopy(@Nullable Throwable failure) {
+        return failure != null
+                && (failure instanceof DataDirectoryException e && e.isDamage()
+                        || failure instanceof LogDamagedException
+                        || failure instanceof InternalError // a read beyond the end of a mapped file
+                        || mayComeFromCopy(failure.getCause()));
+    }
+
+    /**
+     * Tells damage from a copy that is being written into the server's files: only the copy goes on changing them.
+     * {@link #isReplaced} has the result. The log and the state must be closed. It does nothing without {@link
+     * #noteDamage}.
+     */
+    public void watchForCopy() {
+        BooleanSupplier isReplaced = copyCheck.getAndSet(null);
+        if (isReplaced == null) {
+            return;
+        }
+        LOG.info("Waiting 5 s to see whether another program is overwriting this server's files");
+        long leftMillis = QUIET_MILLIS;
+        while (!isReplaced.getAsBoolean() && leftMillis > 0) {
+            leftMillis = pause(WATCH_MILLIS) ? leftMillis - WATCH_MILLIS : 0;
+        }
     }
 
     /** Only if {@link #isReplaced}. */

@@ -11,6 +11,7 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.StartException;
 import org.lockstep.server.serving.TestClient;
@@ -206,6 +209,29 @@ class DamagedMemberTest {
             server.lastZxid();
             server.nodeCount();
             server.memberIds();
+        }
+    }
+
+    /** A copy that has truncated a file looks like damage, which a member would repair and a standalone server would exit for. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aFileThatACopyHasTruncatedLeadsToARefusedStart(int size) throws Exception {
+        try (LogLines log = new LogLines();
+                EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", size).with("scrubIntervalMillis", "50")) {
+            ensemble.startAll();
+            ensemble.create(1, "/a");
+            StateTables.await(ensemble, 1);
+            Path manifest = file(1, "state.manifest");
+            byte[] copy = Files.readAllBytes(manifest);
+            ensemble.await("server 1 has decided", () -> {
+                Files.write(manifest, new byte[0], StandardOpenOption.TRUNCATE_EXISTING);
+                return log.has("Other data was put in place") || !ensemble.failures.isEmpty() || setAside(1) > 0;
+            });
+            assertEquals(0, setAside(1));
+            assertTrue(log.has("Other data was put in place"), ensemble.failures.toString());
+            Files.write(manifest, copy);
+            ensemble.stop(1);
+            assertTrue(assertThrows(StartException.class, () -> ensemble.start(1)).getMessage().contains("replaced only in part"));
         }
     }
 

@@ -21,6 +21,8 @@ public final class Closer {
                 resources.pop().close();
             } catch (Exception e) {
                 onFailure.accept(e);
+            } catch (InternalError e) { // a mapped file has been truncated
+                onFailure.accept(new IllegalStateException(e));
             }
         }
     }
