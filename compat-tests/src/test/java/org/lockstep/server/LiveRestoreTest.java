@@ -207,6 +207,26 @@ class LiveRestoreTest implements Facts {
     }
 
     @Test
+    void locksStayWithTheirCurrentHolders() throws Exception {
+        create("/released", CreateMode.EPHEMERAL);
+        create("/passedOn", CreateMode.EPHEMERAL);
+        takeSnapshot();
+        client.delete("/released", -1);
+        client.delete("/passedOn", -1);
+        ZooKeeper other = new ZooKeeper(address(), 30_000, event -> {});
+        opened.add(0, other);
+        other.create("/passedOn", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        create("/taken", CreateMode.EPHEMERAL);
+
+        restoreOverHttp();
+        restoreAsAClient("/");
+
+        assertNull(client.exists("/released", false));
+        assertEquals(other.getSessionId(), client.exists("/passedOn", false).getEphemeralOwner());
+        assertEquals(client.getSessionId(), client.exists("/taken", false).getEphemeralOwner());
+    }
+
+    @Test
     void belowLevel4TheCountersAreRestoredAllTheSame() throws Exception {
         start("old", 3);
         restoreOverHttp();

@@ -143,6 +143,13 @@ class BackupTest {
         }
     }
 
+    private static ZooKeeper replaceExpired(ZooKeeper client, ServerProcess restored) throws Exception {
+        awaitConnection(client);
+        assertThrows(KeeperException.SessionExpiredException.class, () -> client.exists("/", false));
+        client.close();
+        return TwoEnsembles.connect(restored.connectString());
+    }
+
     private long lastZxid() throws Exception {
         Matcher zxid = Pattern.compile("Zxid: 0x([0-9a-f]+)").matcher(FourLetterWord.ask("127.0.0.1", port, "srvr", TIMEOUT_MILLIS));
         assertTrue(zxid.find());
@@ -150,7 +157,7 @@ class BackupTest {
     }
 
     @Test
-    void aBackupUnderLoadIsOfOneMomentAndComesBackWithStatsAndSessions() throws Exception {
+    void aBackupUnderLoadIsOfOneMomentAndComesBackWithStatsButNoSessions() throws Exception {
         ZooKeeper client;
         Map<String, String> before;
         Path backup;
@@ -180,6 +187,8 @@ class BackupTest {
             first.kill(); // each start begins a view, and its zxids are higher
             first.start();
             awaitConnection(client);
+            client.delete("/every/session", -1); // one lock is released after the backup, and another is taken
+            client.create("/lock", null, OPEN, CreateMode.EPHEMERAL);
             seen = client.setData("/last", null, -1).getMzxid();
             first.kill();
         }
@@ -187,12 +196,9 @@ class BackupTest {
             run("zkRestore.sh", 0, backup.toString(), second.dataDir().toString());
             assertTrue(run("zkRestore.sh", 1, backup.toString(), second.dataDir().toString()).contains("already contains data"));
             second.start();
-            // The client has seen what came after the backup: it can only come back to a server that is ahead of that.
             assertTrue(lastZxid() > seen, Long.toHexString(lastZxid()) + " after " + Long.toHexString(seen));
-            long session = client.getSessionId();
-            awaitConnection(client);
-            TreeText.assertSame(before, unchanging(client));
-            assertEquals(session, client.getSessionId());
+            client = replaceExpired(client, second);
+            TreeText.assertRestored(before, unchanging(client));
             int count = client.getChildren("/log", false).size();
             assertTrue(count >= already && count < acknowledged.get(), already + " <= " + count + " < " + acknowledged);
             for (int i = 0; i < count; i++) {
@@ -322,8 +328,8 @@ class BackupTest {
             String upTo = "up to zxid 0x" + Long.toHexString(zxid) + ",";
             assertTrue(run("zkRestore.sh", 0, "--to-time", time.toString(), state.toString(), second.dataDir().toString()).contains(upTo));
             second.start();
-            awaitConnection(client);
-            TreeText.assertSame(then, TreeText.of(client));
+            client = replaceExpired(client, second);
+            TreeText.assertRestored(then, TreeText.of(client));
         } finally {
             client.close();
         }

@@ -312,7 +312,7 @@ class StandaloneUpgradeTest {
         for (String name : List.of("point-in-time", "snapshot")) {
             killServer();
             start(options(name));
-            TreeText.assertSame(expected, TreeText.of(client));
+            TreeText.assertRestored(expected, TreeText.of(client));
             assertEquals(LEVEL_MAX, Release.metric(server, "zk_feature_level"));
             assertFalse(Files.exists(server.dataDir().resolve("lockstep-3/state.mdb")));
         }

@@ -11,9 +11,15 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
+import org.lockstep.wire.Paths;
 
 /** A whole tree as clients see it, a line for each node: Stat, ACL and data. */
 public final class TreeText {
+    private static final int CVERSION = 5;
+    private static final int OWNER = 7;
+    private static final int CHILD_COUNT = 9;
+    private static final int PZXID = 10;
+
     private TreeText() {}
 
     /** Without the membership, which is each server's own word, and its parent, which has no such child in 3.4. */
@@ -82,6 +88,29 @@ public final class TreeText {
     /** Fails with the nodes that differ, and only those. */
     public static void assertSame(Map<String, String> expected, Map<String, String> found) {
         assertEquals(without(expected, found), without(found, expected));
+    }
+
+    /** Like {@link #assertSame}, but a restore has deleted the ephemerals, which also shows in their parents' stats. */
+    public static void assertRestored(Map<String, String> backedUp, Map<String, String> found) {
+        Map<String, String> expected = new TreeMap<>(backedUp);
+        backedUp.forEach((path, text) -> {
+            if (!fields(text)[OWNER].equals("0")) {
+                expected.remove(path);
+                String parent = Paths.parentOf(path);
+                String[] stat = fields(expected.get(parent));
+                stat[CVERSION] = Integer.toString(Integer.parseInt(stat[CVERSION]) + 1);
+                stat[CHILD_COUNT] = Integer.toString(Integer.parseInt(stat[CHILD_COUNT]) - 1);
+                String pzxid = fields(found.get(parent))[PZXID].split(" ")[0];
+                stat[PZXID] = stat[PZXID].replaceFirst("\\d+", pzxid);
+                expected.put(parent, String.join(",", stat));
+            }
+        });
+        assertSame(expected, found);
+    }
+
+    /** The stat's fields. The last is followed by the data and the ACL. */
+    private static String[] fields(String text) {
+        return text.split(",", PZXID + 1);
     }
 
     private static Map<String, String> without(Map<String, String> one, Map<String, String> other) {

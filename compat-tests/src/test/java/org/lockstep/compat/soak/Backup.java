@@ -73,7 +73,7 @@ final class Backup implements AutoCloseable {
                 ZooKeeper client =
                         JavaClients.connect(server.start().connectString(), 2 * Ensemble.SESSION_TIMEOUT_MILLIS);
                 try {
-                    TreeText.assertSame(moment.tree(), tree(client));
+                    TreeText.assertRestored(moment.tree(), tree(client));
                 } finally {
                     client.close();
                 }
@@ -108,7 +108,7 @@ final class Backup implements AutoCloseable {
         return states;
     }
 
-    /** Without the ephemerals, whose sessions expire at the restored server. */
+    /** Without the sessions' own znodes, which keep changing. */
     private static Map<String, String> tree(ZooKeeper client) throws Exception {
         Map<String, String> tree = TreeText.of(client);
         tree.keySet().removeIf(path -> path.startsWith(Ephemerals.ROOT));

@@ -30,6 +30,7 @@ import org.lockstep.files.DataDirectoryException;
 import org.lockstep.server.tls.ToolTls;
 import org.lockstep.wire.Paths;
 import org.lockstep.zkfiles.SnapshotCheck;
+import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.io.Progress;
 import picocli.CommandLine.Command;
@@ -260,8 +261,9 @@ final class RestoreCommand extends Tool {
             throw usageError("Missing DATADIR, or --subtree and --server.");
         }
         SnapshotCheck contents = restore().toDirectory(dataDir);
-        out().println("Restored " + BackupCommand.describe(contents) + ", in " + dataDir
-                + ". Start a server with that dataDir to serve them.");
+        out().println("Restored " + contents.nodeCount() + " znodes, up to zxid " + ZooKeeperData.hex(contents.zxid())
+                + ", in " + dataDir + ". Start a server with that dataDir. It leaves out the ephemerals, and tells"
+                + " the old clients that their sessions have expired.");
     }
 
     private Restore.Target target(String option, String path) throws IOException, InterruptedException {

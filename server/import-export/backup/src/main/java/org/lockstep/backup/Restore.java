@@ -26,12 +26,6 @@ import org.lockstep.zkfiles.io.Progress;
  */
 @NullMarked
 public final class Restore {
-    /**
-     * Clients may have seen zxids from after the backup, and refuse a server whose zxids are lower. The restored
-     * ensemble therefore skips more epochs than a server uses in years. There is room for 32,000 such steps.
-     */
-    static final long SKIPPED_EPOCHS = 1 << 16;
-
     private final Path backup;
     private final Point point;
     private final Progress progress;
@@ -64,7 +58,10 @@ public final class Restore {
         return new Restore(backup, point, progress, remarks);
     }
 
-    /** Creates a data directory that a server takes over at its first start. Returns what it contains. */
+    /**
+     * Creates a data directory that a server imports at its first start, without the backup's sessions and ephemerals.
+     * Returns what the backup contains.
+     */
     public SnapshotCheck toDirectory(Path dataDir) throws IOException {
         boolean continuous = isContinuous();
         requireEmpty(dataDir);
@@ -187,7 +184,7 @@ public final class Restore {
         SnapshotCheck contents = verify(snapshot, dataDir);
         Path directory = Files.createDirectories(dataDir.resolve("version-2"));
         long epoch = contents.zxid() >>> Integer.SIZE;
-        DurableFiles.write(directory.resolve("acceptedEpoch"), Long.toString(epoch + SKIPPED_EPOCHS));
+        DurableFiles.write(directory.resolve("acceptedEpoch"), Long.toString(epoch + ZooKeeperData.RESTORE_EPOCHS));
         DurableFiles.write(directory.resolve("currentEpoch"), Long.toString(epoch));
         String name = snapshot.toString();
         String compression = name.endsWith(".gz") ? ".gz" : name.endsWith(".snappy") ? ".snappy" : "";

@@ -157,7 +157,7 @@ public final class Verification {
     }
 
     static void requireLowEpoch(long zxid) throws IOException {
-        if (!Importer.canImport((zxid >>> Integer.SIZE) + Restore.SKIPPED_EPOCHS)) {
+        if (!Importer.canImport((zxid >>> Integer.SIZE) + ZooKeeperData.RESTORE_EPOCHS)) {
             throw new IOException("zxid " + ZooKeeperData.hex(zxid)
                     + " is too high for a new ensemble; restore into a running one with --subtree");
         }

@@ -87,13 +87,17 @@ public final class Importer {
 
     private void write(StateBuild build, ViewRecord view) {
         ZooKeeperTree tree = data.tree();
-        tree.dropOwnerless(data.lastZxid());
         List<Long> unusable = tree.unusableSessions();
         if (!unusable.isEmpty()) {
             LOG.warn("{} sessions, such as {}, will expire: their ids cannot be told from the TTL of a znode", unusable.size(),
                     ZooKeeperData.hex(unusable.get(0)));
             unusable.forEach(tree::disown);
         }
+        if (data.isBackup()) {
+            // A client that went on would hold locks that the backup lacks, and keep alive those that it has since released.
+            tree.sessions.clear();
+        }
+        tree.dropOwnerless(data.lastZxid());
         completeSystemNodes(tree);
         countQuotas(tree);
         WholeState rest = new WholeState(Math.max(data.lastZxid(), epoch << Integer.SIZE),

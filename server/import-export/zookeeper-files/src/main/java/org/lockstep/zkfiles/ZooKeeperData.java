@@ -16,6 +16,12 @@ import org.slf4j.LoggerFactory;
 
 /** The state in which a server of ZooKeeper has stopped: its newest whole snapshot, and the transactions of its logs behind that. */
 public final class ZooKeeperData implements AutoCloseable {
+    /**
+     * What a restore adds to {@code acceptedEpoch}, which also marks its directory as a backup. The lost ensemble went on after the backup,
+     * and new zxids must be above its last. This is more epochs than a server uses in years, and leaves room for 32,000 restores.
+     */
+    public static final long RESTORE_EPOCHS = 1 << 16;
+
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperData.class);
     private static final long COUNTER_MASK = 0xffff_ffffL;
 
@@ -29,6 +35,7 @@ public final class ZooKeeperData implements AutoCloseable {
     private long lastZxid;
     private long transactionCount;
     private boolean torn;
+    private boolean logsReachSnapshot;
 
     private ZooKeeperData(ZooKeeperFiles files, Path scratch, Progress progress) {
         this.files = files;
@@ -160,6 +167,7 @@ public final class ZooKeeperData implements AutoCloseable {
         List<ZooKeeperFiles.Named> logs = files.logsBehind(lastZxid);
         Transactions transactions = new Transactions(tree);
         for (ZooKeeperFiles.Named each : logs) {
+            logsReachSnapshot |= each.zxid() >= lastZxid;
             try {
                 progress.begin("reading " + each.file().getFileName(), Files.size(each.file()));
                 replay(each.file(), transactions);
@@ -177,6 +185,7 @@ public final class ZooKeeperData implements AutoCloseable {
         try (LogFile log = new LogFile(file, progress::add)) {
             for (byte[] next = log.next(); next != null; next = log.next()) {
                 long zxid = Transactions.zxidOf(next);
+                logsReachSnapshot |= zxid >= lastZxid;
                 if (transactionCount == 0 && zxid <= lastZxid) {
                     continue;
                 }
@@ -229,6 +238,16 @@ public final class ZooKeeperData implements AutoCloseable {
         return Math.max(files.currentEpoch(), lastZxid >>> Integer.SIZE);
     }
 
+    /**
+     * Whether the snapshot was put here, by a restore or by hand, so that its clients may have gone on after it. A server that stopped
+     * here has logged its last transaction, or has recorded the epoch in which its leader sent the snapshot. An export records that too.
+     */
+    boolean isBackup() {
+        boolean hasItsEpoch = files.currentEpoch() > 0 && files.currentEpoch() >= lastZxid >>> Integer.SIZE;
+        boolean wasRestored = files.epoch() - files.currentEpoch() >= RESTORE_EPOCHS;
+        return lastZxid != 0 && !logsReachSnapshot && (wasRestored || !hasItsEpoch);
+    }
+
     public long nodeCount() {
         return tree.nodes.count();
     }
@@ -259,6 +278,7 @@ public final class ZooKeeperData implements AutoCloseable {
     /** Where the data comes from, for a person. */
     public String source() {
         return (snapshot == null ? "an empty tree" : snapshot) + " and " + transactionCount + " later transactions, up to zxid " + hex(lastZxid)
-                + (torn ? "; the last log ends with a partial record, which was never acknowledged" : "");
+                + (torn ? "; the last log ends with a partial record, which was never acknowledged" : "")
+                + (isBackup() ? "; this is a backup, so its sessions and ephemerals are left out" : "");
     }
 }

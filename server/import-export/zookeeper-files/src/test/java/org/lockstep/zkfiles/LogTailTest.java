@@ -33,7 +33,7 @@ class LogTailTest {
         writeLog(directory, first, last);
     }
 
-    private static void writeLog(Path directory, long first, long last) throws IOException {
+    static void writeLog(Path directory, long first, long last) throws IOException {
         JuteWriter out = new JuteWriter().writeInt(LogFile.MAGIC).writeInt(LogFile.VERSION).writeLong(0);
         for (long zxid = first; zxid <= last; zxid++) {
             byte[] record = transaction(zxid);

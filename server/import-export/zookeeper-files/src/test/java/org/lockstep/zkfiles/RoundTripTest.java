@@ -106,6 +106,7 @@ class RoundTripTest {
         try (OutputStream out = Files.newOutputStream(from.resolve("snapshot." + Long.toHexString(LAST_ZXID)))) {
             new SnapshotWriter(tree).write(out, SILENT);
         }
+        Files.writeString(from.resolve("currentEpoch"), "7");
         return from.getParent();
     }
 
@@ -143,6 +144,39 @@ class RoundTripTest {
         assertEquals(Map.of(SESSION, 30_000), again.tree().sessions);
         assertEquals(LAST_ZXID, again.lastZxid());
         assertEquals("7", Files.readString(back.resolve("version-2/currentEpoch")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a backup alone                       |   |       |    | false
+            a backup among older files           | 6 | 6     | 50 | false
+            a restored directory                 | 7 | 65543 |    | false
+            a restored directory with an old log | 7 | 65543 | 50 | false
+            an export                            | 7 | 7     |    | true
+            a follower that was sent a snapshot  | 7 | 8     | 50 | true
+            a standalone server                  |   |       | 99 | true
+            a restored directory that has served | 7 | 65543 | 99 | true
+            """)
+    void sessionsGoOnUnlessTheSnapshotIsABackup(String name, String currentEpoch, String acceptedEpoch, Integer lastLogged,
+            boolean goOn) throws Exception {
+        Path from = snapshot(new Sample(100));
+        Path version2 = from.resolve("version-2");
+        Files.delete(version2.resolve("currentEpoch"));
+        if (currentEpoch != null) {
+            Files.writeString(version2.resolve("currentEpoch"), currentEpoch);
+            Files.writeString(version2.resolve("acceptedEpoch"), acceptedEpoch);
+        }
+        if (lastLogged != null) {
+            LogTailTest.writeLog(version2, 7L << 32 | 1, 7L << 32 | lastLogged);
+        }
+        Path to = directory.resolve("to");
+        try (ZooKeeperData data = ZooKeeperData.read(from, from, SILENT)) {
+            new Importer(data, NEWEST).importAlone(to, to, 1, new Random(1));
+        }
+
+        Exporter.Result imported = Exporter.write(to, to, directory.resolve("back"), SILENT);
+        assertEquals(goOn ? 1 : 0, imported.sessionCount(), name);
+        assertEquals(goOn ? 100 : 99, imported.nodeCount(), name);
     }
 
     @Test
