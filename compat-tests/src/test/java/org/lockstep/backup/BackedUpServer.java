@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -144,13 +145,13 @@ final class BackedUpServer implements AutoCloseable {
                         .toArray(String[]::new));
     }
 
-    /** Follows the tool's suggestion if it asks, as it does if a busy machine has stalled the deletes. */
+    /** Chooses every deletion if the tool asks, as it does if a busy machine has stalled the deletes. */
     void undeleteAll(String path) throws Exception {
         awaitBackedUp();
         String[] arguments = {backups.toString(), "--undelete", path, "--server", server.connectString()};
         ScriptRunner.Run run = lockstep.start("restore", "restore", arguments).await(LARGE_UNDELETE_SECONDS);
         if (run.code() != 0) {
-            undelete(0, path, "--deletion", suggestedRange(run.toString()));
+            undelete(0, path, "--deletion", listedRange(run.toString()));
         }
     }
 
@@ -171,9 +172,14 @@ final class BackedUpServer implements AutoCloseable {
                 path, path.getBytes(StandardCharsets.UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
     }
 
-    /** The range of deletions that a refusal suggests. */
-    static String suggestedRange(String output) {
-        return find("--deletion (0x\\w+\\.\\.0x\\w+)", output);
+    /** From the first to the last deletion that the tool has listed. */
+    static String listedRange(String output) {
+        LongSummaryStatistics zxids = Pattern.compile("Deletion (0x\\w+):")
+                .matcher(output)
+                .results()
+                .mapToLong(found -> Long.decode(found.group(1)))
+                .summaryStatistics();
+        return "0x%x..0x%x".formatted(zxids.getMin(), zxids.getMax());
     }
 
     /** The first group of {@code regex}. */

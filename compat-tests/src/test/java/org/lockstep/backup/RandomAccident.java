@@ -162,7 +162,7 @@ final class RandomAccident {
         }
     }
 
-    /** No delete of this attempt fails, so only the end of its session tells it from a consumer. */
+    /** No delete of this attempt fails, so it looks like a consumer. */
     private void endSessionWithinQueue() throws Exception {
         String item = create(top + "/queue/item-", CreateMode.PERSISTENT_SEQUENTIAL);
         create(top + "/queue/item-", CreateMode.PERSISTENT_SEQUENTIAL);

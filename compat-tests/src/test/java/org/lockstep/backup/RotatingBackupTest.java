@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.lockstep.backup.BackedUpServer.assertContains;
 import static org.lockstep.backup.BackedUpServer.createTree;
-import static org.lockstep.backup.BackedUpServer.suggestedRange;
+import static org.lockstep.backup.BackedUpServer.listedRange;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -73,7 +73,7 @@ class RotatingBackupTest {
         site.server.start();
         client = site.connect();
         ZKUtil.deleteRecursive(client, "/app", 3);
-        site.undelete(0, "/app", "--deletion", suggestedRange(site.undelete(1, "/app")));
+        site.undelete(0, "/app", "--deletion", listedRange(site.undelete(1, "/app")));
         assertEquals(33, client.getAllChildrenNumber("/app"));
         String report = site.restore(0, "--verify");
         assertFalse(report.contains("Gap"), report);
@@ -146,7 +146,7 @@ class RotatingBackupTest {
         String question = site.undelete(1, "/app");
         assertContains(question, "11 znodes below /app", "in a gap between backups");
         assertContains(
-                site.undelete(0, "/app", "--deletion", suggestedRange(question)), "lack the last moments of 11 znodes");
+                site.undelete(0, "/app", "--deletion", listedRange(question)), "lack the last moments of 11 znodes");
         assertEquals(33, client.getAllChildrenNumber("/app"));
     }
 
@@ -161,7 +161,7 @@ class RotatingBackupTest {
         client.setData("/app/d1/n1", newer, -1);
         site.startBackup("24h", 7);
         ZKUtil.deleteRecursive(client, "/app", 3);
-        site.undelete(0, "/app", "--deletion", suggestedRange(site.undelete(1, "/app")));
+        site.undelete(0, "/app", "--deletion", listedRange(site.undelete(1, "/app")));
         assertEquals(33, client.getAllChildrenNumber("/app"));
         assertArrayEquals(newer, client.getData("/app/d1/n1", false, null));
     }

@@ -1,6 +1,5 @@
 package org.lockstep.backup;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.backup.BackedUpServer.assertContains;
 
 import java.nio.file.Path;
@@ -45,32 +44,26 @@ class UndeletePropertyTest {
             site.awaitNoGap();
             site.killBackup();
             site.startBackup("24h", 1000);
-            int unasked = 0;
             for (int i = 0; i < SEEDS; i++) {
-                unasked += undo(site, accidents.get(i), FIRST_SEED + i) ? 1 : 0;
+                undo(site, accidents.get(i), FIRST_SEED + i);
             }
-            assertTrue(SEEDS < 16 || unasked > 0 && unasked < SEEDS, "undone without a question: " + unasked);
         }
     }
 
-    /** Returns whether the tool chose by itself. */
-    private static boolean undo(BackedUpServer site, RandomAccident accident, long seed) throws Exception {
+    private static void undo(BackedUpServer site, RandomAccident accident, long seed) throws Exception {
         boolean overwrites = seed % 2 == 0;
         String user = seed % 3 == 0 ? null : "super:secret";
         Restore.Target target = new Restore.Target(site.server.connectString(), user, Map.of());
         List<String> listing = new ArrayList<>();
         Undelete undelete =
                 new Undelete(site.backups, accident.top, LATER, Progress.silent(), listing::add, line -> {});
-        boolean hasAsked = false;
         try {
             undelete.run(target, null, false, overwrites);
         } catch (ZooKeeperDataException question) {
-            hasAsked = true;
             assertContains(question.getMessage(), "--deletion");
             accident.assertUnchanged();
             undelete.run(target, accident.accidentIn(listing), false, overwrites);
         }
         accident.assertUndone(overwrites);
-        return !hasAsked;
     }
 }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.lockstep.backup.BackedUpServer.assertContains;
 import static org.lockstep.backup.BackedUpServer.createTree;
 import static org.lockstep.backup.BackedUpServer.find;
-import static org.lockstep.backup.BackedUpServer.suggestedRange;
+import static org.lockstep.backup.BackedUpServer.listedRange;
 
 import java.nio.file.Path;
 import java.time.Clock;
@@ -107,7 +107,7 @@ class UndeleteTest {
         assertContains(site.undelete(1, "/partial"), "found no deletion");
         ZKUtil.deleteRecursive(app, "/partial/d0", 2);
         app.setData("/partial/d1", "newer".getBytes(UTF_8), -1);
-        assertContains(site.undelete(0, "/partial"), "6 znodes below /partial");
+        assertContains(site.undelete(0, "/partial/d0"), "6 znodes, including /partial/d0");
         assertEquals(12, app.getAllChildrenNumber("/partial"));
         assertEquals("newer", data("/partial/d1"));
     }
@@ -122,9 +122,9 @@ class UndeleteTest {
         }
         ZKUtil.deleteRecursive(site.connect(), "/cleaned", 1000);
         String list = site.undelete(1, "/cleaned");
-        site.undelete(0, "/cleaned", "--deletion", find("removed the path with --deletion (\\w+)", list));
+        site.undelete(0, "/cleaned", "--deletion", removalIn(list));
         assertEquals(28, app.getAllChildrenNumber("/cleaned"));
-        site.undelete(0, "/cleaned", "--deletion", suggestedRange(list));
+        site.undelete(0, "/cleaned", "--deletion", listedRange(list));
         assertEquals(40, app.getAllChildrenNumber("/cleaned"));
         assertEquals("step 11", data("/cleaned"));
     }
@@ -173,7 +173,10 @@ class UndeleteTest {
         }
         ZKUtil.deleteRecursive(site.connect(), "/busy", 1000);
 
-        assertContains(site.undelete(0, "/busy"), "Not to undo", "6 znodes below /busy");
+        String question = site.undelete(1, "/busy");
+        assertNull(app.exists("/busy", false));
+        assertContains(
+                site.undelete(0, "/busy", "--deletion", removalIn(question)), "Not to undo", "6 znodes below /busy");
         assertNull(app.exists("/busy/d0", false));
         assertEquals("updated", data("/busy/d1/n1"));
         assertEquals("/busy/d1/lock-0000000025", create("/busy/d1/lock-", "", CreateMode.EPHEMERAL_SEQUENTIAL));
@@ -191,32 +194,39 @@ class UndeleteTest {
         for (int i = 0; i < 3; i++) {
             consumer.delete(create("/kafka/queue/item-", "done", CreateMode.PERSISTENT_SEQUENTIAL), -1);
         }
+        assertContains(site.undelete(1, "/kafka"), "found no accident");
         String waiting = create("/kafka/queue/item-", "waiting", CreateMode.PERSISTENT_SEQUENTIAL);
         create("/kafka/lock-", "", CreateMode.EPHEMERAL_SEQUENTIAL);
         ZKUtil.deleteRecursive(broker, "/kafka", 2);
         createSkeleton("default");
         consumer.delete(create("/kafka/queue/item-", "done", CreateMode.PERSISTENT_SEQUENTIAL), -1);
 
+        String accident = "--deletion=" + removalIn(site.undelete(1, "/kafka", "--dry-run"));
         try {
             site.useUser("");
-            String anonymous = site.undelete(1, "/kafka", "--dry-run");
+            String anonymous = site.undelete(1, "/kafka", accident, "--dry-run");
             assertContains(anonymous, "NoAuth for /kafka/users/bob", "no password was given", "nothing was written");
             assertFalse(anonymous.contains("again"), anonymous);
             site.useUser("super:wrong");
-            assertContains(site.undelete(1, "/kafka"), "the super user's password is wrong", "nothing was written");
+            assertContains(
+                    site.undelete(1, "/kafka", accident), "the super user's password is wrong", "nothing was written");
             assertNull(app.exists("/kafka/users", false));
         } finally {
             site.useSuperUser();
         }
-        String preview = site.undelete(0, "/kafka", "--dry-run");
+        String preview = site.undelete(0, "/kafka", accident, "--dry-run");
         assertContains(preview, "+ " + waiting, "~ /kafka/config (data)", "add --overwrite");
         assertEquals("default", data("/kafka/config"));
 
-        site.undelete(0, "/kafka", "--overwrite");
+        site.undelete(0, "/kafka", accident, "--overwrite");
         assertEquals("production", data("/kafka/config"));
         assertEquals(List.of("item-0000000003"), app.getChildren("/kafka/queue", false));
         assertEquals(List.of("bob"), broker.getChildren("/kafka/users", false));
         assertThrows(KeeperException.NoAuthException.class, () -> data("/kafka/users"));
+    }
+
+    private static String removalIn(String question) {
+        return find("removed the path with --deletion (\\w+)", question);
     }
 
     private static void createSkeleton(String config) throws Exception {

@@ -12,10 +12,6 @@ import org.lockstep.wire.MalformedRecordException;
  * @param zxid of its first delete
  * @param description who deleted what
  * @param removedTop whether the top of the subtree is among its znodes
- * @param endedWithWrite whether its session went on to write to the subtree, so that it had not merely stalled
- * @param emptiedParent whether its last znode was the only child left
- * @param writesBefore how many requests had written to the subtree when it began
- * @param writesAtEnd the same at its last delete
  */
 @NullMarked
 record Deletion(
@@ -27,18 +23,12 @@ record Deletion(
         long endMillis,
         long znodes,
         Shape shape,
-        boolean removedTop,
-        boolean endedWithWrite,
-        boolean emptiedParent,
-        long writesBefore,
-        long writesAtEnd) {
+        boolean removedTop) {
 
     /** What its znodes have in common. */
     enum Shape {
         /** Each has a sequential name and was deleted by a request of its own, as the consumer of a queue does it. */
         QUEUE_ITEMS,
-        /** They are one znode and its descendants. */
-        SUBTREE,
         /** They vanished in a gap, so their last values are unknown. */
         GAP,
         /** Nothing, or the session went on to a delete that failed. An interrupted recursive delete looks like this. */
@@ -48,9 +38,7 @@ record Deletion(
     byte[] encode() {
         JuteWriter out = new JuteWriter().writeLong(number).writeLong(zxid).writeLong(session);
         out.writeString(description).writeLong(startMillis).writeLong(endMillis).writeLong(znodes);
-        out.writeInt(shape.ordinal()).writeBoolean(removedTop).writeBoolean(endedWithWrite);
-        out.writeBoolean(emptiedParent);
-        return out.writeLong(writesBefore).writeLong(writesAtEnd).toByteArray();
+        return out.writeInt(shape.ordinal()).writeBoolean(removedTop).toByteArray();
     }
 
     static Deletion decode(byte[] bytes) {
@@ -65,11 +53,7 @@ record Deletion(
                     in.readLong(),
                     in.readLong(),
                     Shape.values()[in.readInt()],
-                    in.readBoolean(),
-                    in.readBoolean(),
-                    in.readBoolean(),
-                    in.readLong(),
-                    in.readLong());
+                    in.readBoolean());
         } catch (MalformedRecordException e) {
             throw new IllegalStateException("a temporary file is damaged", e);
         }

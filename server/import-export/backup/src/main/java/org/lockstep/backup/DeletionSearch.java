@@ -157,11 +157,6 @@ final class DeletionSearch implements AutoCloseable {
         }
 
         @Override
-        public void sessionEnded(long session, long leftMillis) {
-            deletions.sessionEnded(session, leftMillis);
-        }
-
-        @Override
         public void finished(SteppedReplay replay, BackupReport report) {
             Moment last = Objects.requireNonNull(report.range()).last();
             if (end == null || last.zxid() >= end.moment().zxid()) {

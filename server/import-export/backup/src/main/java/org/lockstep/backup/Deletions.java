@@ -11,7 +11,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.backup.Deletion.Shape;
-import org.lockstep.wire.Paths;
 import org.lockstep.zkfiles.io.ScratchFile;
 import org.lockstep.zkfiles.io.ScratchMap;
 
@@ -28,55 +27,37 @@ final class Deletions implements AutoCloseable {
 
     private final String top;
     private final ScratchMap ended = new ScratchMap(ScratchFile.defaultDirectory(), bytes -> {});
-    private final ScratchMap sessionEnds = new ScratchMap(ScratchFile.defaultDirectory(), bytes -> {});
     /** The number of the last deletion of each path. */
     private final PathTable deletedBy = new PathTable();
     /** By session, the least recently extended first. */
     private final Map<Long, Open> open = new LinkedHashMap<>();
 
     private long count;
-    private long writes;
 
     /** A deletion that may go on. */
     private final class Open {
         final long number = count++;
-        final long writesBefore = writes;
         final Moment start;
         final String description;
         long endMillis;
-        long writesAtEnd;
         long znodes;
-        /** The lowest path that is at or above all its znodes. */
-        String common;
-
-        boolean isSubtree;
         boolean isQueue = true;
-        boolean hasFailed;
         boolean removedTop;
-        boolean endedWithWrite;
-        boolean emptiedParent;
 
-        Open(Moment start, String description, String firstPath) {
+        Open(Moment start, String description) {
             this.start = start;
             this.description = description;
-            common = firstPath;
         }
 
         void add(String path) {
             znodes++;
-            while (!SubtreeRestore.isBelow(path, common)) {
-                common = Paths.parentOf(common);
-            }
-            isSubtree = path.equals(common);
             isQueue &= SubtreeRestore.isSequential(path);
-            emptiedParent = false;
             removedTop |= path.equals(top);
             deletedBy.put(path, number);
         }
 
         Deletion toDeletion(long session) {
-            Shape shape =
-                    hasFailed ? Shape.OTHER : isQueue ? Shape.QUEUE_ITEMS : isSubtree ? Shape.SUBTREE : Shape.OTHER;
+            Shape shape = isQueue ? Shape.QUEUE_ITEMS : Shape.OTHER;
             return new Deletion(
                     number,
                     start.zxid(),
@@ -86,11 +67,7 @@ final class Deletions implements AutoCloseable {
                     endMillis,
                     znodes,
                     shape,
-                    removedTop,
-                    endedWithWrite,
-                    emptiedParent,
-                    writesBefore,
-                    writesAtEnd);
+                    removedTop);
         }
     }
 
@@ -110,35 +87,15 @@ final class Deletions implements AutoCloseable {
         if (before != null && paths.stream().anyMatch(path -> deletedBy.get(path, -1) == before.number)) {
             end(session);
         }
-        Open deletion = Objects.requireNonNullElseGet(
-                open.remove(session), () -> new Open(at, description.get(), paths.get(0)));
+        Open deletion = Objects.requireNonNullElseGet(open.remove(session), () -> new Open(at, description.get()));
         open.put(session, deletion);
         paths.forEach(deletion::add);
         deletion.isQueue &= paths.size() == 1;
         deletion.endMillis = at.timeMillis();
-        deletion.writesAtEnd = writes;
         if (deletion.removedTop) {
             end(session);
         }
         return deletion.number;
-    }
-
-    /** The last delete of this session has left its parent without children. */
-    void emptiedParent(long session) {
-        Open deletion = open.get(session);
-        if (deletion != null) {
-            deletion.emptiedParent = true;
-        }
-    }
-
-    /** @param timeMillis when its client left */
-    void sessionEnded(long session, long timeMillis) {
-        sessionEnds.put(bytesOf(session), bytesOf(timeMillis));
-    }
-
-    boolean hasEnded(long session, long byMillis) {
-        byte[] end = sessionEnds.get(bytesOf(session));
-        return end != null && ByteBuffer.wrap(end).getLong() <= byMillis;
     }
 
     /** A request of this session did not delete an existing znode that it named. */
@@ -146,18 +103,13 @@ final class Deletions implements AutoCloseable {
         endPaused(timeMillis);
         Open deletion = open.get(session);
         if (deletion != null) {
-            deletion.hasFailed = true;
+            deletion.isQueue = false;
         }
     }
 
-    /** @param isPersistent false if the request has only created or changed ephemerals */
-    void written(long session, boolean isPersistent) {
-        writes++;
-        Open deletion = open.get(session);
-        if (isPersistent && deletion != null) {
-            deletion.endedWithWrite = true;
-            end(session);
-        }
+    /** This session has created or changed a persistent znode in the subtree. */
+    void written(long session) {
+        end(session);
     }
 
     /** The number that the next deletion gets. */
@@ -176,11 +128,7 @@ final class Deletions implements AutoCloseable {
                 to.timeMillis(),
                 znodes,
                 Shape.GAP,
-                withTop,
-                false,
-                false,
-                writes,
-                writes));
+                withTop));
     }
 
     private void endPaused(long nowMillis) {
@@ -225,8 +173,7 @@ final class Deletions implements AutoCloseable {
 
     @Override
     public void close() {
-        try (ended;
-                sessionEnds) {
+        try (ended) {
             deletedBy.close();
         }
     }

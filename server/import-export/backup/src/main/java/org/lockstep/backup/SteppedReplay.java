@@ -1,6 +1,5 @@
 package org.lockstep.backup;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -30,11 +29,6 @@ import org.lockstep.zkfiles.ZooKeeperTree;
 @NullMarked
 final class SteppedReplay implements Watcher {
     private static final int PERSISTENT_RECURSIVE = 1;
-    /** In a stat, after five longs and four ints. */
-    private static final int CHILD_COUNT_OFFSET = 5 * Long.BYTES + 4 * Integer.BYTES;
-    /** With the usual {@code tickTime}, a session expires up to this long after its timeout. */
-    private static final long TICK_MILLIS = 2000;
-
     private static final Identities SUPER_USER = new Identities(List.of(DigestAuth.SUPER));
 
     private final StateMachine machine;
@@ -59,9 +53,6 @@ final class SteppedReplay implements Watcher {
         default void changed(SteppedReplay replay, Command request, int eventType, String path, long zxid) {}
 
         default void afterRequest(SteppedReplay replay, long number, Command request, long timeMillis) {}
-
-        /** @param leftMillis when its client closed it, or fell silent */
-        default void sessionEnded(long session, long leftMillis) {}
 
         /** Whether the rest of the log is not needed. */
         default boolean isDone() {
@@ -105,14 +96,7 @@ final class SteppedReplay implements Watcher {
             Position next =
                     new Position(slot.position().viewId(), replay.applied().index() + 1, 0);
             observer.beforeRequest(this, requestCount);
-            boolean isExpiry = request.opcode == OpCode.EXPIRE_SESSION;
-            boolean mayEnd =
-                    (isExpiry || request.opcode == OpCode.CLOSE_SESSION) && machine.hasSession(request.sessionId);
-            long silentMillis = mayEnd && isExpiry ? machine.sessionTimeoutMillis(request.sessionId) + TICK_MILLIS : 0;
             replay.apply(new Slot(next, payload));
-            if (mayEnd && !machine.hasSession(request.sessionId)) {
-                observer.sessionEnded(request.sessionId, batch.timeMillis() - silentMillis);
-            }
             observer.afterRequest(this, requestCount++, request, batch.timeMillis());
         }
     }
@@ -152,12 +136,6 @@ final class SteppedReplay implements Watcher {
         } catch (MalformedRecordException e) {
             throw new IllegalStateException("cannot decode the stat of " + path, e);
         }
-    }
-
-    /** False also if there is no such znode. */
-    boolean isChildless(String path) {
-        return read(OpCode.EXISTS, query.reset().writeString(path).writeBoolean(false)) == ErrorCode.OK
-                && ByteBuffer.wrap(reply.array()).getInt(CHILD_COUNT_OFFSET) == 0;
     }
 
     /**

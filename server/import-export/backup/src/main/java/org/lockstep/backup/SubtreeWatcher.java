@@ -33,7 +33,6 @@ final class SubtreeWatcher {
     private final List<String> parentsOfCreated = new ArrayList<>();
     private long zxid;
     private boolean hasChanges;
-    private boolean hasWritten;
     private boolean hasWrittenPersistent;
 
     /** @param afterZxid changes up to this one are known from an overlapping backup */
@@ -63,7 +62,6 @@ final class SubtreeWatcher {
         }
         boolean isInSubtree = SubtreeRestore.isBelow(path, top);
         if (type != EventType.NODE_DELETED) {
-            hasWritten |= isInSubtree;
             hasWrittenPersistent |= isInSubtree && !ephemerals.contains(path);
         } else if (!ephemerals.remove(path)) {
             boolean hasExpired = request.opcode == OpCode.REAP_NODE && !path.equals(top);
@@ -81,7 +79,6 @@ final class SubtreeWatcher {
         otherwiseGone.clear();
         parentsOfCreated.clear();
         hasChanges = false;
-        hasWritten = false;
         hasWrittenPersistent = false;
     }
 
@@ -98,14 +95,10 @@ final class SubtreeWatcher {
                     deleted,
                     () -> "by " + senderOf(request) + ", starting with " + ClientText.shown(deleted.get(0)));
             deleted.forEach(path -> search.log.add(new DeleteLog.Entry(backup, number, deletion, path)));
-            String last = deleted.get(deleted.size() - 1);
-            if (SubtreeRestore.isSequential(last) && replay.isChildless(Paths.parentOf(last))) {
-                search.deletions.emptiedParent(request.sessionId);
-            }
         }
         otherwiseGone.forEach(path -> search.log.add(new DeleteLog.Entry(backup, number, DeleteLog.NO_DELETION, path)));
-        if (hasWritten) {
-            search.deletions.written(request.sessionId, hasWrittenPersistent);
+        if (hasWrittenPersistent) {
+            search.deletions.written(request.sessionId);
         }
     }
 

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -26,6 +27,8 @@ public final class Undelete {
     private static final long LAG_MILLIS = 2000;
     /** A backup that is further behind than this may lack the deletion that the operator means. */
     private static final long STALE_MILLIS = 60_000;
+    /** A deletion this soon after the start of the backups may have had an earlier attempt that they lack. */
+    private static final long EARLY_MILLIS = 600_000;
 
     private static final Comparator<Deletion> NEWEST_FIRST =
             Comparator.comparingLong(Deletion::number).reversed();
@@ -54,7 +57,7 @@ public final class Undelete {
     }
 
     /**
-     * @param chosen null for the deletion that removed the path
+     * @param chosen null for the deletion that removed the path, if there is no other
      * @param overwrites whether znodes that were created again get their old data and ACL back
      */
     public void run(Restore.Target server, @Nullable Zxids chosen, boolean dryRun, boolean overwrites)
@@ -104,7 +107,7 @@ public final class Undelete {
                     + " so nothing was written; to undo it anyway, add --deletion "
                     + ZooKeeperData.hex(choice.first().zxid()));
         }
-        if (choice.first().startMillis() - range.first().timeMillis() < DeletionChoice.RELATED_MILLIS) {
+        if (choice.first().startMillis() - range.first().timeMillis() < EARLY_MILLIS) {
             remarks.accept("the backups begin at " + Moment.format(range.first().timeMillis())
                     + "; znodes that were deleted earlier are not restored");
         }
@@ -150,19 +153,27 @@ public final class Undelete {
         }
     }
 
-    /** Prints the largest and the newest, by size. Of a queue's many deletions, only large ones are worth a line. */
+    /**
+     * Prints the largest, the newest, and the first, where a range may begin. Of a queue's many deletions, only large
+     * ones are worth a line.
+     */
     private void list(String heading, Stream<Deletion> deletions) {
         TreeSet<Deletion> largest = new TreeSet<>(LARGEST_FIRST);
         TreeSet<Deletion> newest = new TreeSet<>(NEWEST_FIRST);
+        List<Deletion> first = new ArrayList<>();
         long[] count = {0};
         deletions.forEach(deletion -> {
             count[0]++;
             addBounded(largest, deletion);
             if (deletion.shape() != Deletion.Shape.QUEUE_ITEMS) {
                 addBounded(newest, deletion);
+                if (first.isEmpty()) {
+                    first.add(deletion);
+                }
             }
         });
         largest.addAll(newest);
+        largest.addAll(first);
         if (!largest.isEmpty()) {
             out.accept(heading);
         }

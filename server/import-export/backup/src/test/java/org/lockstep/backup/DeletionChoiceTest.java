@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.lockstep.zkfiles.ZooKeeperDataException;
@@ -34,154 +37,112 @@ class DeletionChoiceTest {
         return deletions.stream().filter(choice).map(Deletion::zxid).toList();
     }
 
-    private void assertChooses(long expectedZxid) {
+    private List<Long> zxidsOfRange(long first, long last) {
         deletions.endAll();
-        assertEquals(List.of(expectedZxid), zxidsOf(DeletionChoice.byDefault(deletions, "/app")));
+        return zxidsOf(DeletionChoice.of(deletions, new Undelete.Zxids(first, last)));
     }
 
-    private void assertAsks(String part) {
+    /** @param suggested all the zxids that the question may name */
+    private void assertAsks(String part, String... suggested) {
         deletions.endAll();
         String question = assertThrows(ZooKeeperDataException.class, () -> DeletionChoice.byDefault(deletions, "/app"))
                 .getMessage();
         assertTrue(question.contains(part), question);
+        List<String> named = Pattern.compile("0x\\w+")
+                .matcher(question)
+                .results()
+                .map(MatchResult::group)
+                .toList();
+        assertEquals(List.of(suggested), named, question);
     }
 
     @Test
-    void consumersOfAQueueAreNoPartOfIt() {
-        delete(OTHER, ITEM + 1);
-        delete(OPERATOR, "/app/a");
-        delete(OTHER, ITEM + 2);
+    void theOnlyDeletionIsUndoneIfItRemovedThePath() {
+        delete(OPERATOR, "/app/a", ITEM + 1, "/app/queue", "/app");
+        deletions.endAll();
+        assertEquals(List.of(1L), zxidsOf(DeletionChoice.byDefault(deletions, "/app")));
+    }
+
+    @Test
+    void anEarlierSubtreeMayBeAFirstAttempt() {
+        delete(OTHER, "/app/users/a", "/app/users");
+        deletions.written(OTHER);
+        delete(OPERATOR, "/app/config", "/app");
+        assertAsks("other deletions may belong to the accident", "0x3");
+    }
+
+    @Test
+    void soMayOneFromTheDayBefore() {
+        delete(OPERATOR, "/app/users/a", "/app/users");
+        millis += TimeUnit.DAYS.toMillis(1);
+        delete(OPERATOR, "/app/config", "/app");
+        assertAsks("other deletions may belong to the accident", "0x3");
+    }
+
+    @Test
+    void soMayQueueItems() {
+        delete(OTHER, ITEM + 1, ITEM + 2);
         delete(OPERATOR, "/app/queue", "/app");
-        delete(OTHER, ITEM + 0);
-        assertChooses(2);
+        assertAsks("other deletions may belong to the accident", "0x3");
+    }
+
+    @Test
+    void anOldRemovalOfThePathDoesNotHideALaterAccident() {
+        delete(OPERATOR, "/app/a", "/app");
+        delete(OPERATOR, "/app/a");
+        assertAsks("other deletions may belong to the accident", "0x1");
+    }
+
+    @Test
+    void noDeletionHasTwoValuesOfOnePath() {
+        delete(OPERATOR, "/app/flag", "/app/a", "/app/flag", "/app");
+        assertEquals(List.of(1L, 3L), zxidsOfRange(1, 3));
+    }
+
+    @Test
+    void consumersAloneAreNoAccident() {
+        delete(OTHER, ITEM + 1, ITEM + 2);
+        delete(3, ITEM + 3);
+        assertAsks("found no accident");
+    }
+
+    @Test
+    void jobsWithOtherNamesAreNeitherUndoneNorSuggested() {
+        delete(OTHER, "/app/jobs/red", "/app/jobs/green");
+        assertAsks("no deletion removed /app itself");
     }
 
     @Test
     void anAttemptThatFailedWithinAQueueIsNoConsumer() {
         delete(OTHER, ITEM + 1, ITEM + 2);
         deletions.failedToDelete(OTHER, millis);
+        assertAsks("no deletion removed /app itself");
+    }
+
+    @Test
+    void aRangeLeavesOutTheQueueItemsOfOtherSessions() {
+        delete(OTHER, "/app/a");
+        delete(3, ITEM + 1);
+        delete(4, "/app/b");
         delete(OPERATOR, "/app/queue", "/app");
-        assertAsks("--deletion 0x1..0x3");
+        assertEquals(List.of(1L, 3L, 4L), zxidsOfRange(1, 4));
+        assertThrows(ZooKeeperDataException.class, () -> zxidsOfRange(4, 1));
     }
 
     @Test
-    void aSessionThatStallsWithinAQueueIsNoConsumer() {
-        delete(OPERATOR, ITEM + 1);
-        millis += Deletions.PAUSE_MILLIS + 1;
-        delete(OPERATOR, "/app/queue", "/app");
-        assertAsks("--deletion 0x1..0x2");
-    }
-
-    @Test
-    void aSessionThatStallsAfterOneSubtreeHasNotCleanedUp() {
-        delete(OPERATOR, "/app/a/b", "/app/a");
-        deletions.written(OTHER, true);
-        millis += Deletions.PAUSE_MILLIS + 1;
-        delete(OPERATOR, "/app/c", "/app");
-        assertAsks("--deletion 0x1..0x3");
-    }
-
-    @Test
-    void aSessionThatWentOnToWriteHadFinished() {
-        delete(OPERATOR, "/app/tmp/a", "/app/tmp");
-        deletions.written(OPERATOR, true);
-        delete(OPERATOR, "/app/queue", "/app");
-        assertChooses(3);
-    }
-
-    @Test
-    void aSessionThatEndedWithinAQueueIsNoConsumer() {
-        delete(OTHER, ITEM + 1, ITEM + 2);
-        deletions.sessionEnded(OTHER, millis);
-        delete(OPERATOR, ITEM + 3, "/app/queue", "/app");
-        assertAsks("--deletion 0x1..0x3");
-    }
-
-    @Test
-    void aConsumerMayEndOnceItsQueueIsEmptyOrTheAccidentHasBegun() {
-        delete(OTHER, ITEM + 1);
-        deletions.emptiedParent(OTHER);
-        deletions.sessionEnded(OTHER, millis);
-        delete(3, ITEM + 2);
-        delete(OPERATOR, ITEM + 3, "/app/queue", "/app");
-        deletions.sessionEnded(3, millis + 1);
-        assertChooses(3);
-    }
-
-    @Test
-    void aSessionWhoseOtherThreadWritesIsNoConsumer() {
-        for (int item : List.of(5, 6, 3)) {
-            delete(OPERATOR, ITEM + item);
-            deletions.written(OPERATOR, true);
-        }
-        delete(OPERATOR, "/app/queue", "/app");
-        assertAsks("--deletion 0x1..0x4");
-        assertEquals(List.of(1L, 2L, 3L, 4L), zxidsOf(DeletionChoice.of(deletions, new Undelete.Zxids(1, 4))));
-    }
-
-    @Test
-    void aRangeHasTheQueueItemsOfItsFirstSession() {
+    void aRangeHasTheQueueItemsOfItsFirstAndLastSession() {
         delete(OTHER, "/app/a", ITEM + 1);
         millis += Deletions.PAUSE_MILLIS + 1;
         delete(OTHER, ITEM + 2);
+        delete(OPERATOR, ITEM + 3);
+        deletions.written(OPERATOR);
         delete(OPERATOR, "/app/queue", "/app");
-        assertAsks("--deletion 0x1..0x4");
-        assertEquals(List.of(1L, 3L, 4L), zxidsOf(DeletionChoice.of(deletions, new Undelete.Zxids(1, 4))));
-    }
-
-    @Test
-    void aScriptThatDeletesChildByChildIsNoCleanup() {
-        for (long session = 10; session < 12; session++) {
-            delete(session, "/app/" + session);
-            deletions.written(OTHER, true);
-        }
-        delete(5, ITEM + 1);
-        delete(OPERATOR, "/app/queue", "/app");
-        assertAsks("--deletion 0x1..0x4");
-        assertEquals(List.of(1L, 2L, 4L), zxidsOf(DeletionChoice.of(deletions, new Undelete.Zxids(1, 4))));
-        assertThrows(ZooKeeperDataException.class, () -> DeletionChoice.of(deletions, new Undelete.Zxids(4, 1)));
-    }
-
-    @Test
-    void whatEmptiedThePathIsNoCleanup() {
-        delete(OTHER, "/app/data/a", "/app/data");
-        deletions.written(OTHER, true);
-        delete(OPERATOR, "/app");
-        assertAsks("--deletion 0x1..0x3");
-    }
-
-    @Test
-    void deletesLongBeforeAreNoPartOfIt() {
-        delete(OPERATOR, "/app/a", "/app/b");
-        millis += DeletionChoice.RELATED_MILLIS + 1;
-        delete(OPERATOR, "/app/c", "/app");
-        assertChooses(3);
-    }
-
-    @Test
-    void anOldRemovalOfThePathDoesNotHideALaterAccident() {
-        delete(OPERATOR, "/app/a", "/app");
-        millis += 10 * DeletionChoice.RELATED_MILLIS;
-        delete(OPERATOR, "/app/a");
-        assertAsks("other deletions may belong to the accident");
-    }
-
-    @Test
-    void noDeletionHasTwoValuesOfOnePath() {
-        delete(OPERATOR, "/app/flag", "/app/a", "/app/flag", "/app");
-        assertAsks("--deletion 0x1..0x3");
-    }
-
-    @Test
-    void ifThePathSurvivesItSuggestsTheLargestThatIsNoConsumers() {
-        delete(OPERATOR, "/app/a", "/app/b");
-        delete(OTHER, ITEM + 1, ITEM + 2, ITEM + 3);
-        assertAsks("with --deletion 0x1,");
+        assertEquals(List.of(1L, 3L, 4L, 5L), zxidsOfRange(1, 5));
     }
 
     @Test
     void valuesFromBeforeAGapNeedConsent() {
         deletions.vanished(new Moment(7, 0), new Moment(20, 1000), 5, true);
-        assertAsks("add --deletion 0x8");
+        assertAsks("vanished in a gap");
     }
 }
