@@ -157,7 +157,7 @@ final class KilledMove implements AutoCloseable {
         if (random == null && LiveMigrationTest.WHOLE == 0) {
             ScriptRunner.Run blind = start("cutover").await();
             assertEquals(FAILED, blind.code(), "what the old servers did last is only in their logs");
-            assertTrue(blind.toString().contains("Pass --logs for a majority"), blind::toString);
+            assertTrue(blind.toString().contains("logs of 2 old voters are needed"), blind::toString);
         }
         ServerProcess taker = ensembles.lockstep().server(0);
         ScriptRunner.Running last = start("cutover", "--logs", ensembles.logs());

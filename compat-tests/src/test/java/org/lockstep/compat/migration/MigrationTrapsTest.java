@@ -85,6 +85,8 @@ class MigrationTrapsTest {
                         "--over-limits");
             }
 
+            assertRefused("logs of 2 old voters are needed, but 0 can be read", ensembles, "cutover", "--stop", ensembles.stopCommand(),
+                    "--foreign-acls");
             writesThatOnlyTheLogsHave(ensembles, client);
             client.close();
         }
@@ -107,9 +109,26 @@ class MigrationTrapsTest {
         client.create("/last", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         ensembles.apache().killAll();
         assertEquals(FAILED, ensembles.call("cutover", "--foreign-acls", "--unproven"));
+        Path first = ensembles.apache().server(0).dataDir();
+        assertEquals(FAILED, ensembles.call("cutover", "--foreign-acls", "--logs", first + "," + first + "/."));
         assertEquals(0, ensembles.call("cutover", "--foreign-acls", "--logs", ensembles.logs()));
         TwoEnsembles.until("who watches the list of servers hears of the new ones", () -> heard.contains(EventType.NodeDataChanged));
         assertEquals(client.getSessionId(), client.exists("/last", false).getEphemeralOwner());
+    }
+
+    @Tag("release")
+    @Test
+    void aServerWhoseWeightIsAQuorumMustStopAndGiveItsLog() throws Exception {
+        try (TwoEnsembles ensembles = new TwoEnsembles(directory, 0, old -> old.set("group.1", "1:2:3").set("weight.1", "10"),
+                InProcessServer::embed)) {
+            ensembles.start();
+            ZooKeeper client = TwoEnsembles.connect(ensembles.addresses());
+            followUntil(EQUAL, ensembles, client);
+            String lightLogs = ensembles.logs().split(",", 2)[1];
+            assertRefused("logs of 3 old voters are needed", ensembles, "cutover", "--stop", ensembles.stopCommand(), "--logs", lightLogs);
+            client.close();
+            assertEquals(0, ensembles.call("cutover", "--stop", ensembles.stopCommand(), "--logs", ensembles.logs()));
+        }
     }
 
     @Tag("release")

@@ -78,7 +78,8 @@ final class MigrateCommand extends Tool {
             names = "--logs",
             split = ",",
             paramLabel = "DIR",
-            description = "cutover: the dataLogDir (or dataDir) of each ZooKeeper server that this machine can read.")
+            description =
+                    "cutover: the dataLogDir (or dataDir) of ZooKeeper's voters. Needs at least half of them, or all with weights.")
     private List<Path> logs = new ArrayList<>();
 
     @Option(
@@ -113,8 +114,7 @@ final class MigrateCommand extends Tool {
 
     @Option(
             names = "--without-logs",
-            description =
-                    "cutover: proceed even if ZooKeeper has already stopped and its logs are unavailable. Writes may be lost.")
+            description = "cutover: proceed without enough of ZooKeeper's logs. Acknowledged writes may be lost.")
     private boolean withoutLogs;
 
     @Override

@@ -2,10 +2,7 @@ package org.lockstep.migration;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.lockstep.state.migration.MigrationRequest;
@@ -23,20 +20,22 @@ import org.lockstep.zkfiles.ZooKeeperDataException;
 public final class CutOver {
     private static final int SYNC_MILLIS = 30_000;
     private static final int LOOK_MILLIS = 5;
-    private static final LogTail.FilePlace NO_PLACE = new LogTail.FilePlace(null, 0);
     private static final int COUNT_ATTEMPTS = 50;
     private static final String DAMAGED = " The old leader's tree may be damaged: make another server the leader, run"
             + " zkMigrate.sh cancel, and start the migration again";
     private static final int TELL_MILLIS = 10_000;
     /** How long a leader that can commit nothing any more may have something to send. */
     private static final int DRAIN_MILLIS = 10_000;
+    /** How long a server that has closed its ports may keep its log open. */
+    private static final int CLOSE_MILLIS = 10_000;
+    private static final String LOGS_REMEDY = "Pass --logs with the voters' dataLogDirs, or add --without-logs to accept that loss";
 
     private final MigrationLink link;
     private final LiveCopy copy;
     private OldEnsemble old;
     private final Plan plan;
     private final Consumer<String> out;
-    private final Map<Path, LogTail.FilePlace> places = new HashMap<>();
+    private OldLogs logs;
     /** Nobody knows what the old servers did between the copy's last word and their end. */
     private boolean endedBefore;
 
@@ -83,6 +82,7 @@ public final class CutOver {
      */
     MigrationStatus run() throws InterruptedException, IOException {
         askOldEnsemble();
+        logs = new OldLogs(plan.logs(), old);
         if (endedBefore) {
             out.accept("The old servers have already stopped; relying on the last comparison of the trees, if there was one");
             requireEqual(link.status());
@@ -106,7 +106,7 @@ public final class CutOver {
             // the session comes and goes: transactions, whose digests can be compared
             old = OldEnsemble.ask(link.dialer(), old.clients());
         } catch (IOException | ZooKeeperDataException e) {
-            endedBefore = old.isMajorityGone(plan.gone());
+            endedBefore = old.hasLostQuorum(plan.gone());
             if (!endedBefore) {
                 throw e;
             }
@@ -114,7 +114,7 @@ public final class CutOver {
     }
 
     /** Another process that follows may still have had something to send: then once more. */
-    private MigrationStatus takeOver() {
+    private MigrationStatus takeOver() throws InterruptedException {
         while (true) {
             MigrationStatus status = link.status();
             if (status.phase() == Phase.TAKEN_OVER) {
@@ -144,8 +144,11 @@ public final class CutOver {
         }
         requireEqual(status);
         requireSameCount();
-        plan.logs().forEach(LogTail::filesIn);
-        plan.logs().forEach(directory -> places.put(directory, LogTail.placeBehind(directory, status.zxid())));
+        if (logs.shortage() != null && !plan.risks().contains(Risk.WITHOUT_LOGS)) {
+            throw new ZooKeeperDataException(logs.shortage() + ", so the last acknowledged writes could be lost; nothing was changed. "
+                    + LOGS_REMEDY);
+        }
+        logs.skipTo(status.zxid());
         out.accept("Verified: the new ensemble has everything up to zxid " + ZooKeeperData.hex(status.zxid()) + "; "
                 + MigrationText.digests(status));
     }
@@ -203,10 +206,11 @@ public final class CutOver {
             }
         }
         long toldNanos = System.nanoTime();
-        while (!old.isMajorityGone(plan.gone())) {
+        while (!old.hasLostQuorum(plan.gone())) {
             if (System.nanoTime() - toldNanos > TELL_MILLIS * 1_000_000L) {
                 toldNanos = System.nanoTime();
-                out.accept("Waiting for a majority of the old servers to stop: " + old.goneVoters(plan.gone()) + " stopped so far");
+                out.accept("Waiting for " + old.votersInEveryQuorum() + " of the old voters to stop: " + old.goneVoters(plan.gone())
+                        + " stopped so far");
             }
             Thread.sleep(LOOK_MILLIS);
         }
@@ -221,31 +225,23 @@ public final class CutOver {
     }
 
     /** What a majority has written down may have been answered to a client, though the leader had not sent it here yet. */
-    private MigrationStatus applyTail(MigrationStatus status) {
-        LogTail best = null;
-        int read = 0;
-        List<String> unread = new ArrayList<>();
-        for (Path directory : plan.logs()) {
-            try {
-                LogTail tail = LogTail.behind(directory, status.zxid(), places.getOrDefault(directory, NO_PLACE));
-                read++;
-                best = best == null || tail.winsAgainst(best) ? tail : best;
-            } catch (ZooKeeperDataException e) {
-                unread.add(e.getMessage());
-            }
+    private MigrationStatus applyTail(MigrationStatus status) throws InterruptedException {
+        OldLogs.Tails tails = logs.after(status.zxid());
+        boolean acceptsLoss = plan.risks().contains(Risk.WITHOUT_LOGS);
+        long untilNanos = System.nanoTime() + CLOSE_MILLIS * 1_000_000L;
+        while (tails.doubt() != null && !tails.unread().isEmpty() && !acceptsLoss && System.nanoTime() < untilNanos) {
+            MigrationLink.pause();
+            tails = logs.after(status.zxid());
         }
-        unread.forEach(why -> out.accept("WARNING: " + why));
-        long voters = old.servers().stream().filter(OldEnsemble.Server::isVoter).count();
-        boolean enough = read >= (voters + 1) / 2; // so many have one in common with every majority
-        if (!enough && endedBefore && !plan.risks().contains(Risk.WITHOUT_LOGS)) {
-            throw new ZooKeeperDataException("the old servers stopped before the cutover began, and only " + read + " of " + voters
-                    + " transaction logs were read, so writes since the new ensemble lost contact may be missing."
-                    + " Pass --logs for a majority of them, restart them and run cutover again, or add --without-logs");
+        tails.unread().forEach(why -> out.accept("WARNING: " + why));
+        if (tails.doubt() != null && !acceptsLoss) {
+            throw new ZooKeeperDataException(tails.doubt() + ", so acknowledged writes may be missing. Neither ensemble takes writes now:"
+                    + " restart the old servers, or run cutover again. " + LOGS_REMEDY);
         }
-        if (!enough) {
-            out.accept("WARNING: only " + read + " of " + voters + " transaction logs of the old servers were read; writes"
-                    + " acknowledged in their last milliseconds may be missing");
+        if (tails.doubt() != null) {
+            out.accept("WARNING: " + tails.doubt() + "; acknowledged writes may be missing, which --without-logs accepts");
         }
+        LogTail best = tails.best();
         if (best == null) {
             return status;
         }

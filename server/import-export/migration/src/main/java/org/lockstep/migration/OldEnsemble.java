@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.lockstep.wire.Dialer;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.zkfiles.ZooKeeperDataException;
@@ -17,12 +18,13 @@ import org.lockstep.zkfiles.io.ClientLink;
 /**
  * The servers of a running ZooKeeper, as its membership lists them.
  *
- * @param lines the membership, {@code server.N=…} lines joined by spaces
+ * @param lines the membership, its {@code server.N}, {@code group.N} and {@code weight.N} lines joined by spaces
  * @param servers the same, understood
  * @param clients where clients come, as far as is known
  */
 record OldEnsemble(String lines, List<Server> servers, List<InetSocketAddress> clients) {
     private static final String CLIENTS = "clients=";
+    private static final String GROUP = "group.";
     private static final Pattern LINE = Pattern.compile(
             "server\\.(-?\\d+)=(\\[[^\\]]+\\]|[^:]+):(\\d+):(\\d+)(?:\\|[^:]+:\\d+:\\d+)*"
             + "(?::(participant|observer))?(?:;(?:(.*):)?(\\d+))?");
@@ -94,6 +96,8 @@ record OldEnsemble(String lines, List<Server> servers, List<InetSocketAddress> c
             if (match.matches()) {
                 lines.add(line);
                 servers.add(server(match));
+            } else if (line.startsWith(GROUP) || line.startsWith("weight.")) {
+                lines.add(line);
             } else if (line.startsWith(CLIENTS)) {
                 clients.addAll(Addresses.parse(line.substring(CLIENTS.length())));
             }
@@ -144,9 +148,18 @@ record OldEnsemble(String lines, List<Server> servers, List<InetSocketAddress> c
                 .filter(server -> knownAsGone.contains(server.id()) || server.isGone()).count();
     }
 
-    /** Whether so many are gone that nothing can be committed any more. */
-    boolean isMajorityGone(Set<Long> knownAsGone) {
+    /**
+     * How many voters, whichever they are, share a server with every quorum. Once so many have stopped, nothing can be committed, and
+     * their logs have all that was. With weights, or with two voters and an oracle, a single server can be a quorum.
+     */
+    long votersInEveryQuorum() {
         long voters = servers.stream().filter(Server::isVoter).count();
-        return voters - goneVoters(knownAsGone) <= voters / 2;
+        boolean hasGroups = Stream.of(lines.split(" ")).anyMatch(line -> line.startsWith(GROUP));
+        return hasGroups || voters == 2 ? voters : (voters + 1) / 2;
+    }
+
+    /** Whether so many are gone that nothing can be committed any more. */
+    boolean hasLostQuorum(Set<Long> knownAsGone) {
+        return goneVoters(knownAsGone) >= votersInEveryQuorum();
     }
 }

@@ -60,8 +60,13 @@ class OldEnsembleTest {
             String alive = "127.0.0.1:" + free + ":" + election.getLocalPort();
             OldEnsemble old = OldEnsemble.of("server.1=" + ended + " server.2=" + alive + " server.3=no.such.host.invalid:1:2");
             assertEquals(1, old.goneVoters(Set.of()));
-            assertFalse(old.isMajorityGone(Set.of()));
-            assertTrue(old.isMajorityGone(Set.of(3L)));
+            assertFalse(old.hasLostQuorum(Set.of()));
+            assertTrue(old.hasLostQuorum(Set.of(3L)));
+
+            OldEnsemble weighted = OldEnsemble.of(old.text() + "\ngroup.1=1:2:3\nweight.2=10");
+            assertFalse(OldEnsemble.of(weighted.text()).hasLostQuorum(Set.of(3L)), "server 2 commits alone");
+            assertTrue(weighted.hasLostQuorum(Set.of(2L, 3L)));
+            assertFalse(OldEnsemble.of("server.1=" + ended + " server.2=" + alive).hasLostQuorum(Set.of()), "with an oracle, too");
         }
     }
 }

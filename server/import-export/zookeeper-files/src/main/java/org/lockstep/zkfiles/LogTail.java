@@ -68,8 +68,10 @@ public record LogTail(List<byte[]> transactions, long lastZxid, long epoch, long
                 try (LogFile log = new LogFile(each.file(), read -> { })) {
                     file = each.file();
                     offset = log.offset();
+                    long start = offset;
                     for (byte[] next = log.next(); next != null && Transactions.zxidOf(next) <= zxid; next = log.next()) {
-                        offset = log.offset();
+                        offset = start; // the last one is read again, so that a tail knows how far its log goes
+                        start = log.offset();
                     }
                 }
             }
@@ -103,6 +105,7 @@ public record LogTail(List<byte[]> transactions, long lastZxid, long epoch, long
                 throw new ZooKeeperDataException("cannot read " + each.file() + ": " + e, e);
             }
         }
-        return new LogTail(tail, last, files.epoch(), files.currentEpoch());
+        long currentEpoch = Math.max(files.currentEpoch(), last >>> Integer.SIZE); // a separate dataLogDir has no epoch files
+        return new LogTail(tail, last, files.epoch(), currentEpoch);
     }
 }

@@ -59,7 +59,19 @@ class LogTailTest {
         assertEquals(List.of(9L, 10L, 11L, 12L, 13L), zxids(LogTail.behind(directory, 8, place)));
         assertEquals(List.of(9L, 10L, 11L, 12L, 13L), zxids(LogTail.behind(directory, 8, new LogTail.FilePlace(null, 0))));
         assertEquals(13, LogTail.behind(directory, 8, place).lastZxid());
+        assertEquals(13, LogTail.behind(directory, 13, LogTail.placeBehind(directory, 13)).lastZxid());
         assertEquals(List.of(), zxids(LogTail.behind(directory, 13, place)));
+    }
+
+    @Test
+    void aLogWithoutEpochFilesWinsIfItIsLonger() throws IOException {
+        long epoch = 3L << 32;
+        Path dataDir = Files.createDirectories(directory.resolve("data"));
+        writeLog(dataDir, epoch + 1, epoch + 8);
+        Files.writeString(dataDir.resolve("currentEpoch"), "3");
+        writeLog(epoch + 1, epoch + 9);
+        LogTail.FilePlace none = new LogTail.FilePlace(null, 0);
+        assertTrue(LogTail.behind(directory, epoch + 7, none).winsAgainst(LogTail.behind(dataDir, epoch + 7, none)));
     }
 
     /** A leader that dies may have written down what nobody else has; the others elect another one, and their clients read on. */
