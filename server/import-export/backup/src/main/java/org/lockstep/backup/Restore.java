@@ -1,6 +1,7 @@
 package org.lockstep.backup;
 
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.lockstep.files.DurableFiles;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
+import org.lockstep.zkfiles.io.PrivateFiles;
 import org.lockstep.zkfiles.io.Progress;
 
 /**
@@ -70,7 +72,8 @@ public final class Restore {
         }
         Path work = dataDir.resolve("restore.tmp");
         DirectoryReplacement.deleteTree(work); // of a restore that was killed
-        Files.createDirectories(work);
+        PrivateFiles.createDirectory(dataDir);
+        PrivateFiles.createDirectory(work);
         try {
             return createDirectory(replay(work), dataDir);
         } finally {
@@ -182,14 +185,14 @@ public final class Restore {
     /** Writes ZooKeeper's own layout, from which a standalone server or an ensemble starts with a new ensemble id. */
     private SnapshotCheck createDirectory(Path snapshot, Path dataDir) throws IOException {
         SnapshotCheck contents = verify(snapshot, dataDir);
-        Path directory = Files.createDirectories(dataDir.resolve("version-2"));
+        PrivateFiles.createDirectory(dataDir);
+        Path directory = PrivateFiles.createDirectory(dataDir.resolve("version-2"));
         long epoch = contents.zxid() >>> Integer.SIZE;
         DurableFiles.write(directory.resolve("acceptedEpoch"), Long.toString(epoch + ZooKeeperData.RESTORE_EPOCHS));
         DurableFiles.write(directory.resolve("currentEpoch"), Long.toString(epoch));
         String name = snapshot.toString();
         String compression = name.endsWith(".gz") ? ".gz" : name.endsWith(".snappy") ? ".snappy" : "";
         Path draft = directory.resolve("restore.new");
-        Files.deleteIfExists(draft);
         copy(snapshot, draft);
         Files.move(draft, directory.resolve("snapshot." + Long.toHexString(contents.zxid()) + compression));
         DurableFiles.syncDirectory(directory);
@@ -197,8 +200,8 @@ public final class Restore {
     }
 
     private static void copy(Path snapshot, Path draft) throws IOException {
-        Files.copy(snapshot, draft);
-        try (FileChannel written = FileChannel.open(draft, StandardOpenOption.READ)) {
+        try (FileChannel written = FileChannel.open(PrivateFiles.createFile(draft), StandardOpenOption.WRITE)) {
+            Files.copy(snapshot, Channels.newOutputStream(written));
             written.force(true);
         }
     }

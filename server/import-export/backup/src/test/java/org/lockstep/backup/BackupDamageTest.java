@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -135,6 +136,21 @@ class BackupDamageTest {
     private List<String> verify() throws IOException {
         output.clear();
         return new Verification(QUIET).run(backups, output::add);
+    }
+
+    @Test
+    void onlyItsOwnerMayReadARestoredDirectory() throws IOException {
+        for (Path backup : List.of(state, snapshot)) {
+            Path dataDir = directory.resolve("from-" + backup.getFileName());
+            new Restore(backup, Restore.Point.LATEST, QUIET, output::add).toDirectory(dataDir);
+            assertEquals("rwx------", modeOf(dataDir));
+            assertEquals("rwx------", modeOf(dataDir.resolve("version-2")));
+            assertEquals("rw-------", modeOf(dataDir.resolve("version-2").resolve(snapshot.getFileName())));
+        }
+    }
+
+    private static String modeOf(Path path) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
     }
 
     @Test

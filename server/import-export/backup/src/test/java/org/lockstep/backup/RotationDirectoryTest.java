@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,14 @@ import org.lockstep.zkfiles.io.Progress;
 class RotationDirectoryTest {
     @TempDir
     private Path path;
+
+    @Test
+    void aNewDirectoryIsPrivateAndALinkToOneIsFollowed() throws IOException {
+        Path created = path.resolve("above/backups");
+        new RotationDirectory(created).close();
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(created)));
+        new RotationDirectory(Files.createSymbolicLink(path.resolve("link"), created)).close();
+    }
 
     @ParameterizedTest
     @CsvSource({

@@ -21,6 +21,7 @@ import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.store.StateStore;
+import org.lockstep.zkfiles.io.PrivateFiles;
 import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.recovery.Findings;
 import org.lockstep.zkfiles.recovery.Survivor;
@@ -90,7 +91,7 @@ public final class Exporter {
         Path scratch = target.resolve("export.tmp");
         DirectoryReplacement.deleteTree(scratch);
         try (StoppedDirectory source = StoppedDirectory.lock(dataDir, dataLogDir);
-                Survivor survivor = Survivor.replay(source, Files.createDirectories(scratch), settings == null ? defaults : settings);
+                Survivor survivor = Survivor.replay(source, PrivateFiles.createDirectory(scratch), settings == null ? defaults : settings);
                 StoredTree tree = new StoredTree(survivor.snapshot())) {
             if (settings == null && survivor.usedConfiguration()) {
                 throw new ZooKeeperDataException("the log in " + dataDir + " has unapplied entries of feature level 1, whose results"
@@ -107,17 +108,16 @@ public final class Exporter {
         progress.begin("reading znodes", tree.nodeCount());
         SnapshotWriter writer = new SnapshotWriter(tree, progress);
         progress.begin("writing the snapshot", tree.nodeCount() * writer.passes());
-        try (OutputStream out = Files.newOutputStream(file)) {
+        try (OutputStream out = Files.newOutputStream(PrivateFiles.createFile(file))) {
             return writer.write(out, progress);
         }
     }
 
     private static Result write(StoredTree tree, Path target, Findings replayed, Progress progress) throws IOException {
-        Path directory = Files.createDirectories(target.resolve("version-2"));
+        Path directory = PrivateFiles.createDirectory(target.resolve("version-2"));
         long zxid = tree.lastZxid();
         Path file = directory.resolve("snapshot." + Long.toHexString(zxid));
         Path draft = directory.resolve("export.new");
-        Files.deleteIfExists(draft);
         long count = writeSnapshot(tree, draft, progress);
         try (FileChannel written = FileChannel.open(draft, StandardOpenOption.WRITE)) {
             written.force(true);

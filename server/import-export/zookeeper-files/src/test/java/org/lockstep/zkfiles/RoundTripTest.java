@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -144,6 +145,8 @@ class RoundTripTest {
         assertEquals(Map.of(SESSION, 30_000), again.tree().sessions);
         assertEquals(LAST_ZXID, again.lastZxid());
         assertEquals("7", Files.readString(back.resolve("version-2/currentEpoch")));
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(back.resolve("version-2"))));
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(result.file())));
     }
 
     @ParameterizedTest
