@@ -26,8 +26,8 @@ public final class CutOver {
     private static final int TELL_MILLIS = 10_000;
     /** How long a leader that can commit nothing any more may have something to send. */
     private static final int DRAIN_MILLIS = 10_000;
-    /** How long a server that has closed its ports may keep its log open. */
-    private static final int CLOSE_MILLIS = 10_000;
+    /** How long a server may take to log a committed transaction, or to close its log after its ports. */
+    private static final int LOG_MILLIS = 10_000;
     private static final String LOGS_REMEDY = "Pass --logs with the voters' dataLogDirs, or add --without-logs to accept that loss";
 
     private final MigrationLink link;
@@ -144,13 +144,24 @@ public final class CutOver {
         }
         requireEqual(status);
         requireSameCount();
-        if (logs.shortage() != null && !plan.risks().contains(Risk.WITHOUT_LOGS)) {
-            throw new ZooKeeperDataException(logs.shortage() + ", so the last acknowledged writes could be lost; nothing was changed. "
-                    + LOGS_REMEDY);
-        }
-        logs.skipTo(status.zxid());
+        requireLogs(status.zxid());
         out.accept("Verified: the new ensemble has everything up to zxid " + ZooKeeperData.hex(status.zxid()) + "; "
                 + MigrationText.digests(status));
+    }
+
+    private void requireLogs(long zxid) {
+        String doubt = logs.skipTo(zxid);
+        if (plan.risks().contains(Risk.WITHOUT_LOGS)) {
+            return;
+        }
+        long untilNanos = System.nanoTime() + LOG_MILLIS * 1_000_000L;
+        while (doubt != null && plan.logs().size() >= old.votersInEveryQuorum() && System.nanoTime() < untilNanos) {
+            MigrationLink.pause();
+            doubt = logs.skipTo(zxid);
+        }
+        if (doubt != null) {
+            throw new ZooKeeperDataException(doubt + ", so the last acknowledged writes could be lost; nothing was changed. " + LOGS_REMEDY);
+        }
     }
 
     /**
@@ -228,7 +239,7 @@ public final class CutOver {
     private MigrationStatus applyTail(MigrationStatus status) throws InterruptedException {
         OldLogs.Tails tails = logs.after(status.zxid());
         boolean acceptsLoss = plan.risks().contains(Risk.WITHOUT_LOGS);
-        long untilNanos = System.nanoTime() + CLOSE_MILLIS * 1_000_000L;
+        long untilNanos = System.nanoTime() + LOG_MILLIS * 1_000_000L;
         while (tails.doubt() != null && !tails.unread().isEmpty() && !acceptsLoss && System.nanoTime() < untilNanos) {
             MigrationLink.pause();
             tails = logs.after(status.zxid());

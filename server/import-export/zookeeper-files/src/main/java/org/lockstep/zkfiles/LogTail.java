@@ -43,8 +43,11 @@ public record LogTail(List<byte[]> transactions, long lastZxid, long epoch, long
      * A place in a log, from which on the rest is short.
      *
      * @param file null: none is known
+     * @param lastZxid the last transaction that was read to find it; 0 if none was
      */
-    public record FilePlace(Path file, long offset) {}
+    public record FilePlace(Path file, long offset, long lastZxid) {
+        public static final FilePlace NONE = new FilePlace(null, 0, 0);
+    }
 
     /** What is in a directory in which a server of ZooKeeper has its log; fails where there is none. */
     public static ZooKeeperFiles filesIn(Path dataLogDir) {
@@ -63,22 +66,27 @@ public record LogTail(List<byte[]> transactions, long lastZxid, long epoch, long
     public static FilePlace placeBehind(Path dataLogDir, long zxid) {
         Path file = null;
         long offset = 0;
+        long last = 0;
         try {
             for (ZooKeeperFiles.Named each : ZooKeeperFiles.in(dataLogDir, dataLogDir).logsBehind(zxid)) {
                 try (LogFile log = new LogFile(each.file(), read -> { })) {
                     file = each.file();
                     offset = log.offset();
                     long start = offset;
-                    for (byte[] next = log.next(); next != null && Transactions.zxidOf(next) <= zxid; next = log.next()) {
+                    for (byte[] next = log.next(); next != null; next = log.next()) {
+                        last = Transactions.zxidOf(next);
+                        if (last > zxid) {
+                            break;
+                        }
                         offset = start; // the last one is read again, so that a tail knows how far its log goes
                         start = log.offset();
                     }
                 }
             }
         } catch (IOException | ZooKeeperDataException e) {
-            return new FilePlace(file, offset); // its last record is being written
+            return new FilePlace(file, offset, last); // its last record is being written
         }
-        return new FilePlace(file, offset);
+        return new FilePlace(file, offset, last);
     }
 
     /**

@@ -57,7 +57,7 @@ class LogTailTest {
         writeLog(6, 11);
         writeLog(12, 13);
         assertEquals(List.of(9L, 10L, 11L, 12L, 13L), zxids(LogTail.behind(directory, 8, place)));
-        assertEquals(List.of(9L, 10L, 11L, 12L, 13L), zxids(LogTail.behind(directory, 8, new LogTail.FilePlace(null, 0))));
+        assertEquals(List.of(9L, 10L, 11L, 12L, 13L), zxids(LogTail.behind(directory, 8, LogTail.FilePlace.NONE)));
         assertEquals(13, LogTail.behind(directory, 8, place).lastZxid());
         assertEquals(13, LogTail.behind(directory, 13, LogTail.placeBehind(directory, 13)).lastZxid());
         assertEquals(List.of(), zxids(LogTail.behind(directory, 13, place)));
@@ -70,7 +70,7 @@ class LogTailTest {
         writeLog(dataDir, epoch + 1, epoch + 8);
         Files.writeString(dataDir.resolve("currentEpoch"), "3");
         writeLog(epoch + 1, epoch + 9);
-        LogTail.FilePlace none = new LogTail.FilePlace(null, 0);
+        LogTail.FilePlace none = LogTail.FilePlace.NONE;
         assertTrue(LogTail.behind(directory, epoch + 7, none).winsAgainst(LogTail.behind(dataDir, epoch + 7, none)));
     }
 
@@ -81,7 +81,7 @@ class LogTailTest {
         Path alive = Files.createDirectories(directory.resolve("alive"));
         writeLog(dead, 1, 9);
         writeLog(alive, 1, 8);
-        LogTail.FilePlace none = new LogTail.FilePlace(null, 0);
+        LogTail.FilePlace none = LogTail.FilePlace.NONE;
         assertTrue(LogTail.behind(dead, 7, none).winsAgainst(LogTail.behind(alive, 7, none)));
         Files.writeString(dead.resolve("currentEpoch"), "3");
         Files.writeString(alive.resolve("currentEpoch"), "4");
