@@ -63,7 +63,7 @@ class OldEnsembleTest {
             assertFalse(old.hasLostQuorum(Set.of()));
             assertTrue(old.hasLostQuorum(Set.of(3L)));
 
-            OldEnsemble weighted = OldEnsemble.of(old.text() + "\ngroup.1=1:2:3\nweight.2=10");
+            OldEnsemble weighted = OldEnsemble.of(old.lines() + "\ngroup.1=1:2:3\nweight.2=10 clients=a:2181");
             assertFalse(OldEnsemble.of(weighted.text()).hasLostQuorum(Set.of(3L)), "server 2 commits alone");
             assertTrue(weighted.hasLostQuorum(Set.of(2L, 3L)));
             assertFalse(OldEnsemble.of("server.1=" + ended + " server.2=" + alive).hasLostQuorum(Set.of()), "with an oracle, too");
