@@ -185,8 +185,7 @@ scenario_disruptions() {
     uninstall helm uninstall zk
 }
 
-# Every fsync hangs. Pings are answered for one session timeout. Two thirds of a timeout later the clients hang up, and
-# need the Service to come back.
+# Every fsync hangs. After two thirds of their session timeout the clients hang up, and need the Service to come back.
 scenario_hung_disks() {
     local CLIENT_FLAGS=-DsessionMillis=20000 shim=$PWD/shim
     mkdir -m 755 "$shim"

@@ -175,13 +175,15 @@ class KeepClientsTest {
         Takeover takeover =
                 server.takeOverUntil(Step.RELEASED, options -> options.jvmFlag("-Dlockstep.handover.skipWarmUp=false"));
         assertEquals(0, old.awaitExit(ServerProcess.PATIENCE));
-        pinging.send(1, OpCode.exists, new ExistsRequest("/", false));
         assertPingIsAnswered(pinging);
+        pinging.send(1, OpCode.exists, new ExistsRequest("/", false));
+        pinging.send(PING_XID, OpCode.ping, null);
         RawClient newcomer = cleanup.closeLater(new RawClient(HOST, server.port));
         server.continueFrom(Step.RELEASED);
 
         assertEquals("serving kept=68 reconnecting=0", server.finish(takeover));
         assertEquals(1, pinging.readReply().getXid());
+        assertEquals(PING_XID, pinging.readReply().getXid());
         assertNotEquals(0, newcomer.handshake(TIMEOUT_MILLIS).getSessionId());
         assertAll(checks);
         assertArrayEquals(data, client.getData("/half-io", false, null));

@@ -218,11 +218,11 @@ class ReconfigDefectsTest extends ReconfigFixture {
         startThree();
     }
 
-    /** The answer takes longer than the session may be silent, and another request waits behind it. */
+    /** Another request waits behind it. */
     @Test
-    void whoWaitsForAReconfigIsHeard() throws Exception {
+    void aChangeToAbsentVotersIsRolledBackUnannounced() throws Exception {
         startThree();
-        ZooKeeperAdmin zk = connect(1, 8_000);
+        ZooKeeperAdmin zk = connect(1);
         FutureTask<Object> change = new FutureTask<>(() -> zk.reconfigure(null, null,
                 line(1) + "," + line(4) + "," + line(5), -1, null));
         new Thread(change).start();

@@ -101,12 +101,8 @@ abstract class ReconfigFixture {
     }
 
     ZooKeeperAdmin connect(int id) throws Exception {
-        return connect(id, TIMEOUT_MILLIS);
-    }
-
-    ZooKeeperAdmin connect(int id, int timeoutMillis) throws Exception {
         String address = "127.0.0.1:" + ports.get(id);
         return cleanup.closeLater(
-                JavaClients.connect(address, watcher -> new ZooKeeperAdmin(address, timeoutMillis, watcher)));
+                JavaClients.connect(address, watcher -> new ZooKeeperAdmin(address, TIMEOUT_MILLIS, watcher)));
     }
 }

@@ -108,8 +108,6 @@ final class FetchStage implements Stage {
                 fetch(read);
             }
         }
-        // Restoring many watches can take longer than the client waits for a sign of life.
-        read.letsPingsPass = read.awaitsFetch && ReplayStage.isSetWatches(read);
         return read.awaitsFetch ? Outcome.NOT_YET : Outcome.NEXT;
     }
 

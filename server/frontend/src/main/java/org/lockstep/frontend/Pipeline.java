@@ -3,7 +3,6 @@ package org.lockstep.frontend;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +22,11 @@ import org.lockstep.frontend.session.ExpiryGuard;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.requests.KeeperExtensions;
 import org.lockstep.state.requests.Reply;
-import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.ClientConnection.Pause;
 
 /**
- * Moves each connection's requests through the stages, and answers them in the order of their arrival.
+ * Moves each connection's requests through the stages, and answers them in the order of their arrival. That includes
+ * pings, because some clients pair replies with requests by their order alone.
  *
  * <pre>
  * read:   authenticate, fetch from the disk, replay events, confirm the session, admit, prepare,
@@ -44,15 +43,13 @@ import org.lockstep.wire.door.ClientConnection.Pause;
 final class Pipeline {
     /** Costly reads that are answered in one go, before other connections are served. */
     static final int COSTLY_READS_MAX = 4;
-    /** While pings may pass a request, reading goes on until this many others are queued behind it. */
-    private static final int QUEUED_BEHIND_RECONFIG_MAX = 100;
+    /** Behind a request that {@link Request#keepsReading}, reading goes on until this many are queued. */
+    private static final int READ_AHEAD_MAX = 100;
 
     private final FetchStage fetches;
     private final CountFetches countFetches;
     private final Authenticator authenticator;
     private final ReplayStage replays;
-    private final RestoreHeartbeats heartbeats;
-    private final WaitingPings waitingPings;
     private final ExpiryGuard expiryGuard;
     private final Admission admission;
     private final LongReads longReads;
@@ -83,7 +80,6 @@ final class Pipeline {
         this.countFetches = new CountFetches(order);
         this.authenticator = authenticator;
         this.replays = replays;
-        this.heartbeats = new RestoreHeartbeats(expiryGuard, clock);
         this.expiryGuard = expiryGuard;
         this.admission = admission;
         this.replies = replies;
@@ -92,7 +88,6 @@ final class Pipeline {
         this.longReads = new LongReads(order.state(), tasks);
         this.streams = new ReplyStreams(tasks, clock, outputBytesMax);
         this.reads = new ReadStage(order, expiryGuard, replies, streams, largeReplyQueue, tasks, clock);
-        this.waitingPings = new WaitingPings(expiryGuard, reads, clock);
         this.writes = new WriteStage(order, audit, this::answerReads);
         listStages();
     }
@@ -150,7 +145,6 @@ final class Pipeline {
             request.markUnknown();
         }
         fetches.arrived(request);
-        heartbeats.arrived(request);
         advance(connection);
         connection.queue.returnFrame(request);
     }
@@ -170,7 +164,7 @@ final class Pipeline {
             if (connection.isLingering()) {
                 dropUndispatched(connection); // others may wait for what these requests hold
             }
-            blocked = queue.nextToDispatch() != null && !answerPassingPings(queue) && !FetchStage.readsAhead(queue);
+            blocked = queue.nextToDispatch() != null && !readsAhead(queue);
         } finally {
             queue.unlock();
         }
@@ -223,23 +217,10 @@ final class Pipeline {
         }
     }
 
-    /** Answers the pings that may pass the first request, and returns whether to keep reading for more. */
-    private boolean answerPassingPings(RequestQueue queue) {
-        Request passed = requireNonNull(queue.first());
-        if (!passed.letsPingsPass) {
-            return false;
-        }
-        Request request = queue.nextToDispatch();
-        while (request != null) {
-            Request next = request.next();
-            // A ping that passes a read skips the stages, but still needs its session confirmed.
-            if (request.opcode() == OpCode.PING
-                    && (passed.isOrdered() || expiryGuard.process(request) == Outcome.NEXT)) {
-                reads.tryAnswer(request);
-            }
-            request = next;
-        }
-        return queue.size() <= QUEUED_BEHIND_RECONFIG_MAX;
+    /** Whether to read more requests although the queue is blocked. */
+    private static boolean readsAhead(RequestQueue queue) {
+        return FetchStage.readsAhead(queue)
+                || requireNonNull(queue.first()).keepsReading && queue.size() <= READ_AHEAD_MAX;
     }
 
     /** The replica has applied a write. The reads behind it are answered before it applies anything else. */
@@ -280,14 +261,9 @@ final class Pipeline {
         return reads.streamedBytes();
     }
 
-    void tick(Collection<Connection> open) {
-        heartbeats.tick(open);
+    void tick() {
         admission.tick();
         streams.tick();
-    }
-
-    WaitingPings waitingPings() {
-        return waitingPings;
     }
 
     /** The replica may have freed memory. */
@@ -320,8 +296,6 @@ final class Pipeline {
         FetchStage.cancel(connection);
         longReads.cancel(connection);
         replays.closed(connection);
-        heartbeats.closed(connection);
-        waitingPings.closed(connection);
         streams.closed(connection);
         admission.closed(connection);
         if (providerWrites != null) {

@@ -43,6 +43,9 @@ final class ReadStage implements Stage {
     static final String NO_ROOM_FOR_WATCHES =
             "the memory limit for watches is reached; set fewer watches, or raise the heap or watchBytes";
 
+    /** The xid of the reply to a ping, whatever the request's was. */
+    private static final int PING_XID = -2;
+
     private static final long ZXID_OF_UNKNOWN_OPCODE = -1;
     /** The limit on a reply that is built in one piece. */
     private static final int REPLY_BYTES_MAX =
@@ -154,7 +157,7 @@ final class ReadStage implements Stage {
             if (expiryGuard.closeIfInDoubt(read.connection)) {
                 return false;
             }
-            read.connection.channel.reply(Connection.PING_XID, ReplayStage.replyZxid(read, state), ErrorCode.OK, null);
+            read.connection.channel.reply(PING_XID, state.lastZxid(), ErrorCode.OK, null);
             replies.readAnswered(read, state.lastZxid());
         } else if (!read.type().isFromClients()) {
             rejectUnknown(read);

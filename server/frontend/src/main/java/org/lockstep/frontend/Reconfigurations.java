@@ -18,7 +18,7 @@ import org.lockstep.wire.OpCode;
 
 /**
  * Requests that change the ensemble's membership. One is answered when the change is in force and published, or has been
- * rolled back. Until then, only the pings of its client are answered.
+ * rolled back. Until then, its client's later requests wait.
  */
 @NullMarked
 final class Reconfigurations {
@@ -57,7 +57,7 @@ final class Reconfigurations {
         Membership ordered = order.state().membership();
         JuteWriter body = new JuteWriter().writeRaw(reply.body.array(), 0, reply.body.length());
         changes.add(new Change(request, ordered.version(), ordered.inForce(), body));
-        request.letsPingsPass = true; // only now, so that a client without the permission cannot have requests kept
+        request.keepsReading = true; // only now, so that a client without the permission cannot have requests kept
         request.connection.resumeLater();
     }
 

@@ -35,8 +35,8 @@ import org.lockstep.wire.door.Refusal;
 
 /**
  * The stage that sends a reconnecting client the events that its persistent watches missed. It holds a {@code
- * setWatches2} request, and all requests behind it except pings, until its {@link EventReplay} is over. The one-shot
- * catch-up and the reply follow in {@link ReadStage}.
+ * setWatches2} request, and all requests behind it, until its {@link EventReplay} is over. The one-shot catch-up
+ * and the reply follow in {@link ReadStage}.
  *
  * <p>Replays run in time slices, and no faster than their clients read. The one that is closest to the end of the
  * journal goes first. So a short cut is repaired at once, and a replay that has begun stays ahead of the chunks that
@@ -134,15 +134,11 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
     }
 
     /**
-     * The zxid for the reply to a read. A client sends all its setWatches requests with the zxid of its last reply. If
-     * their replies advanced that zxid, a cut between two of them would lose the events of the second. The same holds
-     * for a ping that passes one.
+     * The zxid for the reply to a setWatches. A client sends all of them with the zxid of its last reply. If their
+     * replies advanced that zxid, a cut between two of them would lose the events of the second.
      */
-    static long replyZxid(Request read, StateMachine state) {
-        Request first = read.connection.queue.first();
-        return first != null && isSetWatches(first) && (read.connection.getsReplays || first.letsPingsPass)
-                ? Math.min(relativeZxid(first), state.lastZxid())
-                : state.lastZxid();
+    static long replyZxid(Request request, StateMachine state) {
+        return request.connection.getsReplays ? Math.min(relativeZxid(request), state.lastZxid()) : state.lastZxid();
     }
 
     static boolean isSetWatches(Request request) {
@@ -192,7 +188,7 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
         Job job = new Job(jobCount++, request, replay);
         jobs.put(request.connection, job);
         makeReady(job);
-        request.letsPingsPass = true;
+        request.keepsReading = true;
         return request.suspend();
     }
 
@@ -289,7 +285,7 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
         Request request = job.request;
         Connection connection = request.connection;
         jobs.remove(connection);
-        request.letsPingsPass = false;
+        request.keepsReading = false;
         if (job.replay.wasRefused()) {
             connection.logRefusal(Refusal.WATCHES, ReadStage.NO_ROOM_FOR_WATCHES);
             if (!request.silent) {

@@ -173,8 +173,7 @@ final class Replies {
 
     private void record(Request request, long zxid) {
         KeeperClients.answered(request);
-        Request first = request.connection.queue.first(); // a ping may pass a restore
-        if (first != null && !ReplayStage.isSetWatches(first)) {
+        if (request.connection.queue.size() > 0 && !ReplayStage.isSetWatches(request)) { // empty once it has closed
             request.connection.session().answered(clock);
         }
         remove(request);

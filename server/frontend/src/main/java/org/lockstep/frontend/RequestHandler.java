@@ -147,10 +147,7 @@ final class RequestHandler implements Connection.Host {
     }
 
     void tick() {
-        pipeline.tick(open);
-        if (queueBudget.usedBytes() > 0) {
-            pipeline.waitingPings().tick(open);
-        }
+        pipeline.tick();
         positions.tick();
         if (unreadOutput.usedBytes() > 0) {
             unreadOutput.refresh();

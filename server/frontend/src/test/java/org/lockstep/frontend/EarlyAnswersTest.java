@@ -2,15 +2,12 @@ package org.lockstep.frontend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.frontend.FrontendRig.Server;
-import org.lockstep.frontend.connection.Connection;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 
@@ -42,26 +39,15 @@ class EarlyAnswersTest {
 
     /** Kazoo stops for good if another reply comes first, or if the connection is closed during SASL. */
     @ParameterizedTest
-    @ValueSource(ints = {OpCode.AUTH, OpCode.SASL})
-    void aClientThatWaitsForItsLoginGetsNoPingReply(int opcode) throws Exception {
+    @ValueSource(ints = {OpCode.AUTH, OpCode.SASL, OpCode.WHO_AM_I})
+    void aClientKeepsItsSessionAndGetsOnlyTheReplyThatItWaitsFor(int opcode) throws Exception {
         client.ask(opcode, credentials());
         rig.advance(2 * RawClient.TIMEOUT_MILLIS);
         assertFalse(client.hasInput());
         assertEquals(1, rig.on(server.frontend::connectionCount));
-    }
 
-    @Test
-    void aClientThatSendsMoreAfterItsLoginGetsPingReplies() throws Exception {
-        client.ask(OpCode.AUTH, credentials());
-        rig.advance(RawClient.TIMEOUT_MILLIS / 3);
-        client.ask(OpCode.PING, new JuteWriter());
-        // The sockets are real, so the rig's clock must not outrun them.
-        for (int tick = 0; tick < 20 && !client.hasInput(); tick++) {
-            Thread.sleep(20L * tick);
-            rig.advance(RawClient.TIMEOUT_MILLIS / 10);
-        }
-        assertTrue(client.hasInput());
-        assertEquals(Connection.PING_XID, client.answer().xid());
+        server.release();
+        assertEquals(1, client.answer().xid());
     }
 
     private static JuteWriter credentials() {

@@ -200,24 +200,23 @@ class FetchStageTest {
     }
 
     @Test
-    void pingsPassColdWatchesWithoutAdvancingTheClientsZxid() throws Exception {
-        long seenZxid = client.lastZxid - 1;
+    void aPingWaitsBehindColdWatches() throws Exception {
         client.ask(
                 OpCode.SET_WATCHES,
                 new JuteWriter()
-                        .writeLong(seenZxid)
+                        .writeLong(client.lastZxid)
                         .writeStrings(List.of())
                         .writeStrings(List.of(COLD))
                         .writeStrings(List.of()));
         get("/hot");
         client.ask(OpCode.PING, new JuteWriter());
-        RawClient.Frame ping = client.answer();
-        assertEquals(List.of(-2, seenZxid), List.of(ping.xid(), ping.zxid()));
+        server.awaitQueued(client, 3);
         assertFalse(client.hasInput());
 
         endNewestFetch();
         assertEquals(ErrorCode.OK, client.answer().err());
         assertEquals(ErrorCode.OK, client.answer().err());
+        assertEquals(RawClient.PING_XID, client.answer().xid());
     }
 
     private static void count(RawClient asking) throws IOException {

@@ -22,6 +22,7 @@ import org.lockstep.wire.Perms;
 final class RawClient implements Closeable {
     static final int TIMEOUT_MILLIS = 1_000;
     static final int EVENT_XID = -1;
+    static final int PING_XID = -2;
     private static final int PATIENCE_MILLIS = 120_000;
 
     private final Socket socket;

@@ -192,7 +192,6 @@ class ReplayStageTest {
     @Test
     void aClientThatDoesNotReadIsPacedAndMissesNothing() throws Exception {
         long zxid = writeBacklog();
-        long events = writer.lastZxid - zxid;
         setWatches(zxid, List.of(), List.of("/a"));
         FrontendRig.await(() -> counter("replayed.events") > 0);
         listener.ask(OpCode.PING, new JuteWriter());
@@ -203,11 +202,9 @@ class ReplayStageTest {
         assertTrue(gauge("memory.output.bytes") < 1 << 20);
 
         List<Long> zxids = zxidsUpToReply();
-        assertEquals(zxid, zxids.remove(zxids.size() - 1), "the zxid of the ping");
-        assertTrue(zxids.size() < events, "the ping has passed the replay");
-        zxids.addAll(zxidsUpToReply());
         assertEquals(zxid, zxids.remove(zxids.size() - 1));
         assertEquals(LongStream.rangeClosed(zxid + 1, writer.lastZxid).boxed().toList(), zxids);
+        assertEquals(RawClient.PING_XID, listener.answer().xid());
     }
 
     @Test

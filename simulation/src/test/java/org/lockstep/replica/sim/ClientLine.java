@@ -28,11 +28,13 @@ abstract class ClientLine {
     boolean dropsOutput;
 
     private final World world;
+    private final ReplyOrder replyOrder;
     private long lastAtServer;
     private long lastAtClient;
 
     ClientLine(World world) {
         this.world = world;
+        replyOrder = new ReplyOrder(world);
         heardAt = world.now();
     }
 
@@ -56,6 +58,7 @@ abstract class ClientLine {
 
     void send(JuteWriter frame) {
         sentAt = world.now();
+        replyOrder.onRequest(frame);
         byte[] bytes = new JuteWriter().writeBuffer(frame.toByteArray()).toByteArray();
         atServer(() -> socket.arrive(bytes, 0, bytes.length));
     }
@@ -70,6 +73,7 @@ abstract class ClientLine {
         for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) {
             byte[] frame = new byte[in.getInt()];
             in.get(frame);
+            replyOrder.onOutput(frame);
             atClient(() -> {
                 heardAt = world.now();
                 try {

@@ -104,7 +104,7 @@ final class LockHolder {
         if (line != null) {
             line.dropsInput = true;
             // A server that is short of memory renews the session until it has got to these reads, or has hung up.
-            line.frontend.onRequest(line.socket, () -> simulation.lifetimes().servedUnseen(sessionId, timeoutMillis));
+            line.frontend.onRequest(line.socket, () -> simulation.lifetimes().served(sessionId));
             line.socket.fillAfter(world.random().nextInt(2000));
             for (int i = 0; i < lastReads && line.isWelcome; i++) {
                 line.send(

@@ -56,16 +56,6 @@ final class SessionLifetimes {
         sessions.put(sessionId, new Unserved());
     }
 
-    /**
-     * A request has arrived from a client that reads nothing. While it waits, the server sends unseen ping replies
-     * for up to a timeout, and each of them renews the session.
-     */
-    void servedUnseen(long sessionId, int timeoutMillis) {
-        Unserved session = new Unserved();
-        session.forgivenNanos = timeoutMillis * MILLI;
-        sessions.put(sessionId, session);
-    }
-
     /** To be called every {@link #SAMPLE_NANOS}. */
     void sample() {
         ViewRecord view = workingView();

@@ -18,7 +18,8 @@ import org.lockstep.wire.ErrorCode;
 
 /**
  * Troubles that all servers share, alone or with a second fault on top. They stay within ZooKeeper's limits, so no
- * session may expire, and no running server may lose a client.
+ * session may expire, and no running server may lose a client. Only a request that waits for slow disks may outlast its
+ * client's patience, because pings wait behind it.
  */
 final class SharedTroubles {
     private static final long TROUBLE_NANOS = 30 * SECOND;
@@ -81,6 +82,8 @@ final class SharedTroubles {
     /** The clients whose server has crashed, or whose connection was broken. */
     private final List<SteadyClient> excused = new ArrayList<>();
 
+    private boolean hadSlowDisks;
+
     private SharedTroubles(long number, int voters, int observers, FsyncPolicy policy, PrintStream trace) {
         simulation = new Simulation(SimConfig.withDefaultTimeouts(number, voters, observers, policy), trace);
         world = simulation.world();
@@ -130,7 +133,9 @@ final class SharedTroubles {
             world.runUntil(Math.min(end, world.now() + 100 * MILLI));
             for (SteadyClient client : clients) {
                 require(
-                        client.disconnections() == 0 || excused.contains(client),
+                        client.disconnections() == 0
+                                || excused.contains(client)
+                                || hadSlowDisks && client.hasTimedOut(),
                         "a client that %s is disconnected at %d ms, and tries server %d next%n%s",
                         client.work(),
                         world.now() / MILLI,
@@ -206,6 +211,7 @@ final class SharedTroubles {
     }
 
     private void slowDisks(long fsyncNanos, Runnable meanwhile) {
+        hadSlowDisks = true;
         machines.forEach(machine -> machine.setFsyncNanos(fsyncNanos + world.some(fsyncNanos / 50)));
         meanwhile.run();
         machines.forEach(machine -> machine.setFsyncNanos(0));
@@ -240,8 +246,6 @@ final class SharedTroubles {
 
     private void crashBesideObserver(Machine victim) {
         pass(between(1000, 10_000));
-        // A request that waits for a whole session timeout ends with a lost connection.
-        clients.stream().filter(client -> client.work() != Work.IDLE).forEach(excused::add);
         crash(victim);
         pass(2 * TROUBLE_NANOS);
     }
@@ -274,10 +278,6 @@ final class SharedTroubles {
         probe.requireWrites(6 * 5600 * MILLI + 3 * SECOND, SECOND);
         probe.stop();
         pass(20 * SECOND);
-        require(
-                clients.stream().allMatch(client -> client.disconnections() <= 1),
-                "a client that has moved is not kept%n%s",
-                simulation);
         requireQuickReads();
     }
 
@@ -319,11 +319,8 @@ final class SharedTroubles {
             }
             pass(TROUBLE_NANOS);
         });
-        require(
-                moving.stream().allMatch(client -> client.disconnections() == 1),
-                "a client that has moved is not kept%n%s",
-                simulation);
-        moving.forEach(SteadyClient::leave);
+        clients.addAll(moving);
+        excused.addAll(moving);
     }
 
     private void standbyOnSlowDisks(Machine victim) {

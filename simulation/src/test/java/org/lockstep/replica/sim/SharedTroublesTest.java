@@ -27,10 +27,6 @@ class SharedTroublesTest {
                 Scenario.LASTING_PARTITION,
                 "stays with a server",
                 edit("frontend/session/Sessions", "holdClients(now);", "")),
-        PINGS_WAIT_FOR_WRITES(
-                Scenario.CRASH_ON_SLOW_DISKS,
-                DISCONNECTED,
-                edit("frontend/RequestHandler", "pipeline.waitingPings().tick(open);", "")),
         EVERY_SLOW_MEMBER_LEAVES(
                 Scenario.CRASH_ON_SLOW_DISKS,
                 "no write completes",
@@ -82,10 +78,6 @@ class SharedTroublesTest {
                 Scenario.UNEVEN_END_OF_A_BLIP,
                 "the view has changed",
                 List.of(PlantedBug.edit("election/HealthMonitor", "context.diskPace.isViewChangeCostly()", "false"))),
-        SILENCE_AFTER_THE_ATTACH(
-                Scenario.MOVES_ON_SLOW_DISKS,
-                "is not kept",
-                edit("frontend/session/EarlyAnswers", "&& isSilent", "&& false")),
         LEAVES_OUT_A_SILENT_SERVER(
                 Scenario.MOVE_BETWEEN_PARTITIONS,
                 "is answered",

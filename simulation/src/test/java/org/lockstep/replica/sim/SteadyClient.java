@@ -36,6 +36,7 @@ final class SteadyClient {
     private long sessionId;
     private int disconnections;
     private long longestWaitNanos;
+    private boolean hasTimedOut;
     private boolean hasLeft;
     private long awayUntil;
 
@@ -65,6 +66,11 @@ final class SteadyClient {
 
     int disconnections() {
         return disconnections;
+    }
+
+    /** Whether it has ever hung up because a request other than a ping took too long. */
+    boolean hasTimedOut() {
+        return hasTimedOut;
     }
 
     /** Of its requests so far, including the one in flight. */
@@ -116,6 +122,8 @@ final class SteadyClient {
         } else if (line == null) {
             line = new Line(frontend);
         } else if (world.now() - line.heardAt > (line.isWelcome ? 2 : 1) * THIRD_NANOS) {
+            hasTimedOut |= line.isWelcome && work != Work.IDLE;
+            longestWaitNanos = longestWaitNanos();
             hangUp();
         } else if (line.isWelcome
                 && (work == Work.PIPELINES

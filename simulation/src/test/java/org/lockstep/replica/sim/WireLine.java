@@ -26,6 +26,7 @@ final class WireLine {
     private final Client client;
     private final CheckedOrder order;
     private final SimSocket socket;
+    private final ReplyOrder replyOrder;
     private final Map<Integer, Client.Answer> awaited = new HashMap<>();
     private long lastAtServer;
     private long lastAtClient;
@@ -39,6 +40,7 @@ final class WireLine {
         this.world = world;
         this.client = client;
         this.order = order;
+        this.replyOrder = new ReplyOrder(world);
         this.socket = new SimSocket(process, this::written, this::closed);
     }
 
@@ -82,6 +84,7 @@ final class WireLine {
     }
 
     private void send(JuteWriter frame) {
+        replyOrder.onRequest(frame);
         byte[] bytes = new JuteWriter().writeBuffer(frame.toByteArray()).toByteArray();
         int cut = world.oneIn(10) ? world.random().nextInt(bytes.length) : 0;
         if (cut > 0) {
@@ -117,6 +120,7 @@ final class WireLine {
         for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining();) {
             byte[] frame = new byte[in.getInt()];
             in.get(frame);
+            replyOrder.onOutput(frame);
             ByteBuffer header = ByteBuffer.wrap(frame);
             int xid = header.getInt();
             isRejected |= awaited.containsKey(xid) && header.getInt(REPLY_HEADER_BYTES - Integer.BYTES) == ErrorCode.UNIMPLEMENTED;

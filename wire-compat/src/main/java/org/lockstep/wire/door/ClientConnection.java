@@ -290,14 +290,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         return hasAnsweredHandshake;
     }
 
-    /**
-     * Whether the client has sent a request other than a login since {@link #answerHandshake}. If none has been seen, a
-     * little more is read for the next call.
-     */
-    public boolean isPastLogin() {
-        return !isOver() && input.lookPastLogin();
-    }
-
     /** Tells the client that its session is gone for good (timeout 0), then closes. */
     public void refuseSession() {
         writeConnectResponse(0, 0, new byte[16], false);

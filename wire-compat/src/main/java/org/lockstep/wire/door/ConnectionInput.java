@@ -5,7 +5,6 @@ import io.netty.channel.Channel;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.wire.JuteWriter;
-import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.ClientConnection.Pause;
 
 /**
@@ -16,8 +15,6 @@ import org.lockstep.wire.door.ClientConnection.Pause;
 final class ConnectionInput {
     /** The clock is read after this many quick requests, because reading it takes a good part of one. */
     private static final int QUICK_REQUESTS_MAX = 16;
-    /** A client that has sent this much is not waiting for the reply to a login. Kerberos tickets stay below it. */
-    private static final int LOGIN_BYTES_MAX = 64 << 10;
 
     private final ClientConnection connection;
     private final Reception reception;
@@ -185,15 +182,6 @@ final class ConnectionInput {
 
     boolean hasQueuedFrames() {
         return !frames.isEmpty();
-    }
-
-    /** See {@link ClientConnection#isPastLogin}. The next arrival stops the reading again. */
-    boolean lookPastLogin() {
-        if (frames.bytes() > LOGIN_BYTES_MAX || frames.hasOpcode(op -> op != OpCode.AUTH && op != OpCode.SASL)) {
-            return true;
-        }
-        setReading(frames.invalidLength().isEmpty() && !account.isOutOfRoom());
-        return false;
     }
 
     /** Removes the incomplete frame. Returns null if input has been discarded. Runs on the socket's thread. */

@@ -6,7 +6,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayDeque;
 import java.util.OptionalInt;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.wire.JuteReader;
@@ -81,21 +80,6 @@ final class FrameQueue {
 
     boolean hasFrame() {
         return completeBytes > 0;
-    }
-
-    /** Whether any complete frame is a request with such an opcode. */
-    boolean hasOpcode(IntPredicate test) {
-        return (firstRun != null && hasOpcode(firstRun, test))
-                || (laterRuns != null && laterRuns.stream().anyMatch(run -> hasOpcode(run, test)));
-    }
-
-    private static boolean hasOpcode(ByteBuf run, IntPredicate test) {
-        for (int at = run.readerIndex(); at < run.writerIndex(); at += Integer.BYTES + run.getInt(at)) {
-            if (run.getInt(at) >= 2 * Integer.BYTES && test.test(run.getInt(at + 2 * Integer.BYTES))) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** The bytes that have arrived and are not handled yet, including those of an incomplete frame. */

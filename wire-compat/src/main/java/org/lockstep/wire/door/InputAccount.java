@@ -50,11 +50,6 @@ final class InputAccount {
         return !connection.isWritable() || reservedBytes > 0 && !input.hasFrame() && connection.isReading();
     }
 
-    /** Whether more input would need a reservation. */
-    boolean isOutOfRoom() {
-        return budget.isTight() && input.bytes() >= InputBudget.SMALL_BYTES;
-    }
-
     /** Counts the input that has not been handed over. */
     void countInput() {
         progress += Math.max(input.bytes() - countedInputBytes, 0);

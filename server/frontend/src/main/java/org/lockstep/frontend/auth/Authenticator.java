@@ -56,6 +56,9 @@ public final class Authenticator implements Stage {
             return sasl(request);
         }
         if (credentials.mustAuthenticate(connection)) {
+            if (request.previous() != null) {
+                return Outcome.NOT_YET; // it was let in before a reload, and its reply comes first
+            }
             connection.logRefusal(Refusal.UNAUTHENTICATED, "it has not authenticated, which this server requires");
             return replyAndClose(request, ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH);
         }

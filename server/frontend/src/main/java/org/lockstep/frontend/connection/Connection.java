@@ -20,7 +20,6 @@ import org.lockstep.state.acl.AclQuestion;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.requests.Reply;
 import org.lockstep.state.watches.Watcher;
-import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.Id;
 import org.lockstep.wire.door.ClientConnection;
 import org.lockstep.wire.door.ClientConnection.Pause;
@@ -30,9 +29,6 @@ import org.lockstep.wire.door.Refusal;
 /** A client's connection: its session, its identities, its queue of requests and the holds on its output. */
 @NullMarked
 public final class Connection implements Watcher, FreshReads.Waiter {
-    /** The xid of the reply to a ping, whatever the request's was. */
-    public static final int PING_XID = -2;
-
     private static final ClientLog LOG = ClientLog.of(Connection.class);
 
     /** The handler that moves a connection's requests. */
@@ -216,13 +212,6 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     @Override
     public void timedOut() {
         close(Refusal.READ_TIMEOUT, "its read timed out waiting for the writes of other servers");
-    }
-
-    /** Sends a ping reply unasked. It has no zxid, because a client that adopted one could miss watch events. */
-    public void sendHeartbeat() {
-        channel.reply(PING_XID, 0, ErrorCode.OK, null);
-        countSent();
-        channel.flush();
     }
 
     /** Whether so much output is pending that no more should be produced unless it has to be. */

@@ -66,8 +66,8 @@ public final class Request implements Pending {
     public boolean asynchronous;
     /** Set for a read that is to be answered in time slices. */
     public @Nullable ReadPlan plan;
-    /** Whether pings are answered while this request waits, as its reply may take longer than a session timeout. */
-    public boolean letsPingsPass;
+    /** Whether the socket is read while this request waits, so that the session of a dead client still expires. */
+    public boolean keepsReading;
     /** Whether it gets no reply, because the server itself made it to restore a kept connection's watches. */
     public boolean silent;
     /** Its entry for the audit log, if there is to be one. */

@@ -22,8 +22,8 @@ import org.lockstep.wire.door.Refusal;
 
 /**
  * Answers the handshake of a returning client whose attach is slow to commit. Otherwise slow disks would outlast each
- * of its attempts to connect. Its requests still wait for the attach, and ping replies keep it connected meanwhile.
- * A client that has sent nothing but a login gets none: kazoo would take one for the login's reply, and stop for good.
+ * of its attempts to connect. Its requests still wait for the attach, and so do its pings. They are not read
+ * meanwhile, so its session is renewed as if they had been.
  *
  * <p>A client trusts its session after any reply. So this server first asks every server that could expire the
  * session to renew it: the members, and the one that had the client. It leaves out only those that have exited.
@@ -40,17 +40,14 @@ final class EarlyAnswers {
         final long sessionId;
         final int timeoutMillis;
         final long sinceNanos;
-        long repliedNanos;
         long renewedNanos;
         boolean isAnnounced;
-        boolean isPastLogin;
 
         Handshake(Connection connection, long sessionId, int timeoutMillis, long nowNanos) {
             this.connection = connection;
             this.sessionId = sessionId;
             this.timeoutMillis = timeoutMillis;
             sinceNanos = nowNanos;
-            repliedNanos = nowNanos;
             renewedNanos = nowNanos;
         }
 
@@ -58,17 +55,10 @@ final class EarlyAnswers {
             return MILLISECONDS.toNanos(timeoutMillis);
         }
 
-        void lookAtInput() {
-            if (!isPastLogin && connection.channel.hasAnsweredHandshake()) {
-                isPastLogin = connection.channel.isPastLogin();
-            }
-        }
-
-        /** Whether its client needs an answer, or a sign of life since then. */
+        /** Whether its client needs an answer, or its session another renewal. */
         boolean isDue(long nowNanos) {
             long waitNanos = connection.channel.hasAnsweredHandshake() ? timeoutNanos() * 2 / 5 : WAIT_NANOS;
-            long lastNanos = isPastLogin ? repliedNanos : renewedNanos;
-            return nowNanos - lastNanos >= waitNanos && connection.isOpen() && !connection.hasSession();
+            return nowNanos - renewedNanos >= waitNanos && connection.isOpen() && !connection.hasSession();
         }
     }
 
@@ -113,7 +103,6 @@ final class EarlyAnswers {
             return;
         }
         sessions.requestTick();
-        waiting.values().forEach(Handshake::lookAtInput);
         EnsembleView view = sessions.view();
         if (view != null && order.role().servesClients() && now - askedNanos > RETRY_NANOS) {
             ask(view, now);
@@ -122,14 +111,6 @@ final class EarlyAnswers {
 
     private boolean isOver(Handshake handshake, long now) {
         Connection connection = handshake.connection;
-        boolean isSilent = handshake.repliedNanos != handshake.sinceNanos
-                && now - handshake.repliedNanos > handshake.timeoutNanos() / 4;
-        if (connection.hasSession()
-                && connection.queue.size() > 1
-                && isSilent
-                && sessions.expiryGuard().mayAnswer(connection)) {
-            connection.sendHeartbeat(); // its first request needs another commit, and is timed only from now on
-        }
         if (connection.hasSession() || !connection.isOpen()) {
             return true;
         }
@@ -199,11 +180,7 @@ final class EarlyAnswers {
     private void reply(Handshake handshake, long now) {
         handshake.renewedNanos = now;
         Connection connection = handshake.connection;
-        if (handshake.isPastLogin) {
-            handshake.repliedNanos = now;
-            connection.sendHeartbeat();
-        } else if (!connection.channel.hasAnsweredHandshake()) {
-            handshake.repliedNanos = now;
+        if (!connection.channel.hasAnsweredHandshake()) {
             byte[] password = options.get().passwords().of(handshake.sessionId);
             connection.channel.answerHandshake(handshake.timeoutMillis, handshake.sessionId, password);
         }

@@ -60,7 +60,7 @@ public final class ExpiryGuard implements Stage {
     }
 
     /** Whether the session is confirmed. If not, asks for that, and resumes the connection when it is. */
-    public boolean mayAnswer(Connection connection) {
+    private boolean mayAnswer(Connection connection) {
         if (!(connection.session() instanceof LocalSession session)
                 || session.isReadOnly()
                 || clock.nanos() < session.answerUntilNanos

@@ -19,8 +19,8 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.wire.door.DetachedSocket;
 
 /**
- * A connection in the new process, before that serves. Pings are taken out of its input and answered, ahead of any
- * other requests, as during a reconfig. The other requests are kept even if the client hangs up. Not thread-safe.
+ * A connection in the new process, before that serves. Pings at the front of its input are answered. Any other
+ * request waits with all that follows it, and is kept even if the client hangs up. Not thread-safe.
  */
 @NullMarked
 final class HeldConnection {
@@ -98,28 +98,27 @@ final class HeldConnection {
 
     private void answerPings(long zxid) {
         ByteBuffer frames = ByteBuffer.wrap(input);
-        JuteWriter others = new JuteWriter(0);
         JuteWriter replies = new JuteWriter(0);
-        int copied = 0;
-        int at = 0;
-        while (input.length - at >= Integer.BYTES + HEADER_BYTES) {
-            int length = frames.getInt(at);
-            if (length < HEADER_BYTES || length > input.length - at - Integer.BYTES) {
-                break;
-            }
-            int end = at + Integer.BYTES + length;
-            if (frames.getInt(at + 2 * Integer.BYTES) == OpCode.PING) {
-                others.writeRaw(input, copied, at - copied);
-                copied = end;
-                replies.writeInt(PING_REPLY_BYTES).writeInt(PING_XID);
-                replies.writeLong(zxid).writeInt(ErrorCode.OK);
-            }
-            at = end;
+        while (startsWithPing(frames)) {
+            int length = frames.getInt();
+            frames.position(frames.position() + length);
+            replies.writeInt(PING_REPLY_BYTES).writeInt(PING_XID);
+            replies.writeLong(zxid).writeInt(ErrorCode.OK);
         }
-        if (copied > 0) {
-            input = others.writeRaw(input, copied, input.length - copied).toByteArray();
+        if (frames.position() > 0) {
+            input = Arrays.copyOfRange(input, frames.position(), input.length);
             output = replies.toByteArray();
         }
+    }
+
+    private static boolean startsWithPing(ByteBuffer frames) {
+        int available = frames.remaining() - Integer.BYTES;
+        if (available < HEADER_BYTES) {
+            return false;
+        }
+        int length = frames.getInt(frames.position());
+        int opcode = frames.getInt(frames.position() + 2 * Integer.BYTES);
+        return opcode == OpCode.PING && length >= HEADER_BYTES && length <= available;
     }
 
     /** Drops the output if the client is gone. */

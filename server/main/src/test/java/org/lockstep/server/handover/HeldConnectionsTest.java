@@ -36,6 +36,7 @@ class HeldConnectionsTest {
     private static final String PING = "00000008fffffffe0000000b";
     private static final String PING_REPLY = "00000010fffffffe000000000000002a00000000";
     private static final String REQUEST = "00000009000000010000000301";
+    private static final String WAITING = REQUEST + PING + REQUEST + "0000";
 
     private final HeldConnections held = new HeldConnections();
     private SocketChannel client;
@@ -64,14 +65,14 @@ class HeldConnectionsTest {
         return HexFormat.of().parseHex(hex);
     }
 
-    /** Holds the connection with a request and half of a ping, and has the client send the rest and more. */
+    /** Holds the connection with half of a ping. The client sends the rest, and another ping between requests. */
     private void holdAndPoll(Kind kind, int confirmedMinutesAgo) throws IOException {
         long confirmedNanos = System.nanoTime() - TimeUnit.MINUTES.toNanos(confirmedMinutesAgo);
         KeptSession session = new KeptSession(1, TIMEOUT_MINUTES * 60_000, 0, kind, confirmedNanos);
         held.add(new KeptConnection(
-                new DetachedSocket(socket, bytes(REQUEST + PING.substring(0, 10)), bytes("abcd")),
+                new DetachedSocket(socket, bytes(PING.substring(0, 10)), bytes("abcd")),
                 new KeptClient(session, 42, 0, Identities.NONE, new byte[0])));
-        client.write(ByteBuffer.wrap(bytes(PING.substring(10) + REQUEST + "0000")));
+        client.write(ByteBuffer.wrap(bytes(PING.substring(10) + WAITING)));
         held.poll();
     }
 
@@ -88,17 +89,17 @@ class HeldConnectionsTest {
     }
 
     @Test
-    void pingsAreAnsweredForAThirdOfTheTimeout() throws IOException {
+    void pingsAreAnsweredInOrderForAThirdOfTheTimeout() throws IOException {
         holdAndPoll(Kind.SHARED, 20);
         assertEquals("abcd" + PING_REPLY, received());
-        assertInputLeft(REQUEST + REQUEST + "0000");
+        assertInputLeft(WAITING);
     }
 
     @Test
     void laterPingsWait() throws IOException {
         holdAndPoll(Kind.SHARED, 31);
         assertEquals("abcd", received());
-        assertInputLeft(REQUEST + PING + REQUEST + "0000");
+        assertInputLeft(PING + WAITING);
     }
 
     @Test
@@ -114,7 +115,7 @@ class HeldConnectionsTest {
         client.close();
         held.dismiss();
         assertFalse(socket.isOpen());
-        assertInputLeft(REQUEST + REQUEST + "0000");
+        assertInputLeft(WAITING);
     }
 
     @Test
