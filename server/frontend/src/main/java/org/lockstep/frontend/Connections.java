@@ -211,8 +211,11 @@ final class Connections implements Reception {
         }
     }
 
-    void closeIf(Predicate<Connection> chosen) {
-        open.stream().filter(chosen).toList().forEach(connection -> connection.channel.close());
+    /** Returns how many it has closed. */
+    int closeIf(Predicate<Connection> chosen) {
+        List<Connection> closing = open.stream().filter(chosen).toList();
+        closing.forEach(connection -> connection.channel.close());
+        return closing.size();
     }
 
     /** As {@link Frontend#shedConnections}. */

@@ -23,6 +23,7 @@ import org.lockstep.frontend.auth.Authenticator;
 import org.lockstep.frontend.auth.ProviderAuth;
 import org.lockstep.frontend.auth.ProviderWrites;
 import org.lockstep.frontend.auth.SaslServers;
+import org.lockstep.frontend.auth.SuperUsers;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.frontend.connection.Connection;
@@ -184,8 +185,13 @@ public final class Frontend implements ViewListener {
 
     /** Applies the options that can change while the server runs. */
     public void setOptions(FrontendOptions newOptions) {
+        FrontendOptions before = options;
         options = newOptions;
         bursts.setOptions(newOptions);
+        int closed = connections.closeIf(connection -> SuperUsers.isWithdrawn(connection.identities(), before, newOptions));
+        if (closed > 0) {
+            LOG.info("Closed {} connections whose clients are no longer super users", closed);
+        }
     }
 
     /**

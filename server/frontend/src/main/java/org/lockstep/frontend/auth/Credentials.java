@@ -88,17 +88,17 @@ final class Credentials {
             return tooMany(connection, "a user and password of " + proof.length + " bytes");
         }
         String digestId = DigestAuth.idOf(proof, options.get().digestAlgorithm());
-        return add(connection, new Id(DigestAuth.SCHEME, digestId), DigestAuth.isSuper(digestId, options.get().superDigest()));
+        return add(connection, new Id(DigestAuth.SCHEME, digestId));
     }
 
     /** By SASL {@code connection} has proven {@code name}. Returns the error code for the reply. */
     int saslProven(Connection connection, String name) {
-        return add(connection, new Id(NameAuth.SASL, name), options.get().rules().superUsers().contains(name));
+        return add(connection, new Id(NameAuth.SASL, name));
     }
 
-    private int add(Connection connection, Id proven, boolean isSuper) {
+    private int add(Connection connection, Id proven) {
         Set<Id> ids = new LinkedHashSet<>(connection.identities().ids());
-        if (isSuper) {
+        if (SuperUsers.includes(options.get(), proven)) {
             ids.add(DigestAuth.SUPER);
         }
         if (!ids.add(proven)) {
