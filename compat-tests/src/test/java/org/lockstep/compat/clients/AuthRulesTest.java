@@ -77,7 +77,7 @@ class AuthRulesTest {
         }
     }
 
-    private static void proveSuper(RawClient client) throws IOException {
+    static void proveSuper(RawClient client) throws IOException {
         SaslClient sasl = Sasl.createSaslClient(new String[] {"DIGEST-MD5"}, "super", "zookeeper", "zk-sasl-md5", null,
                 new SaslClientCallbackHandler("its", "Client"));
         for (byte[] token = {}; !sasl.isComplete(); ) {

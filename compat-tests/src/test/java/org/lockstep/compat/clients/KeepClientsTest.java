@@ -41,6 +41,7 @@ import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.proto.AddWatchRequest;
+import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.CreateRequest;
@@ -58,6 +59,7 @@ import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.server.handover.Step;
+import org.lockstep.state.acl.DigestAuth;
 import org.lockstep.wire.door.FreePorts;
 
 /** A new server process takes the clients over from a running one. */
@@ -249,6 +251,54 @@ class KeepClientsTest {
             assertTrue(connector.getMBeanServerConnection().getMBeanCount() > 0);
         }
         assertOwns(secure, "/secure");
+        assertEquals(List.of(), server.errors());
+    }
+
+    private RawClient logIn(int port, String password) throws Exception {
+        RawClient client = rawSession(port);
+        client.call(OpCode.auth, new AuthPacket(0, "digest", password.getBytes(UTF_8)));
+        return client;
+    }
+
+    private static void assertClosed(RawClient client) {
+        assertThrows(IOException.class, () -> assertPingIsAnswered(client));
+    }
+
+    @Test
+    void rightsThatTheNewProcessMayDenyAreNotKept() throws Exception {
+        Path jaas = Files.writeString(
+                directory.resolve("jaas.conf"),
+                "Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_super=\"its\"; };");
+        String superDigest = "DigestAuthenticationProvider.superDigest";
+        RestartableServer server = standalone(
+                "server",
+                options -> options.set(superDigest, DigestAuth.idOf("super:leaked".getBytes(UTF_8), "SHA1"))
+                        .jvmFlag("-Djava.security.auth.login.config=" + jaas));
+        RawClient leaked = logIn(server.port, "super:leaked");
+        RawClient bySasl = rawSession(server.port);
+        AuthRulesTest.proveSuper(bySasl);
+        RawClient ordinary = logIn(server.port, "user:password");
+
+        Files.writeString(jaas, Files.readString(jaas).replace("its", "another"));
+        server.finish(server.takeOver(options -> options.unset(superDigest)));
+
+        assertAll(() -> assertClosed(leaked), () -> assertClosed(bySasl), () -> assertPingIsAnswered(ordinary));
+        assertEquals(List.of(), server.errors());
+    }
+
+    @Tag("release")
+    @Test
+    void aLoginOrAnAddressThatIsTurnedOffKeepsNoClient() throws Exception {
+        RestartableServer server = standalone("server", options -> {});
+        RawClient byDigest = logIn(server.port, "user:password");
+        RawClient anonymous = rawSession(server.port);
+
+        server.finish(server.takeOver(options -> options.set("DigestAuthenticationProvider.enabled", "false")));
+        assertClosed(byDigest);
+        assertPingIsAnswered(anonymous);
+
+        server.finish(server.takeOver(options -> options.host("127.0.0.2")));
+        assertClosed(anonymous);
         assertEquals(List.of(), server.errors());
     }
 

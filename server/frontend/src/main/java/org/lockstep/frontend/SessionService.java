@@ -67,7 +67,14 @@ final class SessionService {
         handshakeQueue = new HandshakeQueue(tasks);
         handshakes = new Handshakes(order, options, clock, ids, sessions, lostWrites, handshakeQueue);
         readOnlySessions = new ReadOnlySessions(order.state(), options, clock, ids);
-        imports = new ConnectionImport(loop, order.state(), clock, handshakes, readOnlySessions, this::isServing);
+        imports = new ConnectionImport(
+                loop,
+                order.state(),
+                clock,
+                handshakes,
+                readOnlySessions,
+                this::isServing,
+                options.get().digestEnabled());
         unservedSinceMillis = clock.nowMillis();
     }
 

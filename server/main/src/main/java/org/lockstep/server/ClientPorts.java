@@ -100,6 +100,17 @@ final class ClientPorts implements AutoCloseable {
         return plain == null ? ServerConfig.NO_PORT : plain.getPort();
     }
 
+    /** Whether a client could still reach a plain port at the host of {@code local}. The port's number may have changed. */
+    boolean acceptsPlainTextAt(InetSocketAddress local) {
+        return plain != null && local != null
+                && (plain.getAddress().isAnyLocalAddress() || plain.getAddress().equals(local.getAddress()) || isUnknown(local));
+    }
+
+    /** The client has hung up, and only its last requests are left. */
+    private static boolean isUnknown(InetSocketAddress local) {
+        return local.getPort() == 0;
+    }
+
     ClientDoor door() {
         return door;
     }

@@ -1,5 +1,6 @@
 package org.lockstep.server;
 
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -222,7 +223,9 @@ final class ClientService {
         CompletableFuture<Boolean> resumed = new CompletableFuture<>();
         KeptClient client = connection.client();
         Consumer<ClientConnection> resume = channel -> {
-            if (client == null) {
+            if (!host.ports().acceptsPlainTextAt((InetSocketAddress) channel.channel().localAddress())) {
+                channel.close();
+            } else if (client == null) {
                 resumed.complete(false);
             } else {
                 frontend.resume(channel, client, () -> resumed.complete(true));

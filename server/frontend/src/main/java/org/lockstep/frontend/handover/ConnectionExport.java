@@ -145,20 +145,18 @@ public final class ConnectionExport {
 
     /** Returns whether the connection has been dealt with. */
     private boolean advance(Connection connection, boolean isLate) {
-        if (connection.isOpen() && isSettled(connection)) {
+        // A login may have been handled since the handover began.
+        boolean canMove =
+                connection.isOpen() && connection.saslExchange == null && KeptClient.canKeep(connection.identities());
+        if (canMove && isSettled(connection)) {
             detach(connection);
             return true;
         }
-        if (!connection.isOpen() || isLate && !awaitsReplica(connection)) {
+        if (!canMove || isLate && !awaitsReplica(connection)) {
             giveUp(connection);
             return true;
         }
-        // A SASL exchange cannot move, so it has to finish here.
-        if (connection.saslExchange != null) {
-            connection.channel.resumeReading(Pause.DRAIN);
-        } else {
-            connection.channel.awaitDetach();
-        }
+        connection.channel.awaitDetach();
         return false;
     }
 
@@ -169,7 +167,7 @@ public final class ConnectionExport {
     }
 
     private boolean isSettled(Connection connection) {
-        if (awaitsReplica(connection) || connection.holdsOutput() || connection.saslExchange != null) {
+        if (awaitsReplica(connection) || connection.holdsOutput()) {
             return false;
         }
         for (Request request = connection.queue.first(); request != null; request = request.next()) {

@@ -8,6 +8,8 @@ import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.session.Handshakes;
 import org.lockstep.frontend.session.ReadOnlySessions;
+import org.lockstep.state.acl.DigestAuth;
+import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.watches.EventReplay;
 import org.lockstep.wire.MalformedRecordException;
@@ -22,6 +24,7 @@ public final class ConnectionImport {
     private final Handshakes handshakes;
     private final ReadOnlySessions readOnlySessions;
     private final BooleanSupplier isServing;
+    private final boolean digestEnabled;
 
     public ConnectionImport(
             EventLoop loop,
@@ -29,17 +32,23 @@ public final class ConnectionImport {
             FrontendClock clock,
             Handshakes handshakes,
             ReadOnlySessions readOnlySessions,
-            BooleanSupplier isServing) {
+            BooleanSupplier isServing,
+            boolean digestEnabled) {
         this.loop = loop;
         this.state = state;
         this.clock = clock;
         this.handshakes = handshakes;
         this.readOnlySessions = readOnlySessions;
         this.isServing = isServing;
+        this.digestEnabled = digestEnabled;
     }
 
     /** Runs {@code resumed} just before the client's requests are let in, or else closes the connection. */
     public void resume(Connection connection, KeptClient client, Runnable resumed) {
+        if (!mayKeepIdentities(client.identities())) {
+            connection.close(Refusal.NOT_SERVING, "it must authenticate again after the restart");
+            return;
+        }
         connection.channel.awaitSession();
         connection.setIdentities(client.identities());
         connection.flags = client.flags();
@@ -63,6 +72,11 @@ public final class ConnectionImport {
             handshakes.resume(connection, client.session(), client.lastZxid(), open);
             closeIfLate(connection, client.session().remainingWaitNanos(clock.exactNanos()));
         }
+    }
+
+    private boolean mayKeepIdentities(Identities identities) {
+        boolean hasDigest = identities.ids().stream().anyMatch(id -> id.scheme().equals(DigestAuth.SCHEME));
+        return KeptClient.canKeep(identities) && (digestEnabled || !hasDigest);
     }
 
     /** Such a client must see a disconnect, because that is what makes caches such as Curator's reload. */
