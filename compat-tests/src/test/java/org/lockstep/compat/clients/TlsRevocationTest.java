@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.servers.Command;
 import org.lockstep.wire.door.FreePorts;
 
@@ -36,10 +36,9 @@ class TlsRevocationTest {
         });
     }
 
-    /** The JDK lets a client resume its session for a second. */
     @ParameterizedTest
-    @CsvSource({"OPENSSL, 0", "JDK, 1500"})
-    void revokedByAList(String provider, int resumableMillis) throws Exception {
+    @ValueSource(strings = {"OPENSSL", "JDK"})
+    void revokedByAList(String provider) throws Exception {
         try (TlsServer server = new TlsServer(directory.resolve("server"), "pem",
                 options -> options.set("ssl.crl", "true").set("ssl.sslProvider", provider))) {
             RevocationServer lists = RevocationServer.getInstance();
@@ -54,7 +53,6 @@ class TlsRevocationTest {
             for (String version : List.of("-tls1_2", "-tls1_3")) {
                 String session = directory.resolve("session" + version).toString();
                 assertTrue(server.askAs(good, version, "-sess_out", session).contains("Mode: standalone"));
-                Thread.sleep(resumableMillis);
                 assertFalse(server.openssl("srvr", version, "-sess_in", session).contains("Mode: "), "resumed, and not looked up");
             }
         }

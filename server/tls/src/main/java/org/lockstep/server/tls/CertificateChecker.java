@@ -4,6 +4,7 @@ import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,17 +17,20 @@ final class CertificateChecker extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager delegate;
     private final String store;
     private final boolean anyUsage;
+    private final boolean resumes;
     private final boolean trustsNobody;
 
     /**
      * Wraps {@code delegate}, which was loaded from {@code store}.
      *
      * @param anyUsage a client may also present a certificate that is valid only for servers
+     * @param resumes a client may resume its session, and then presents no certificate
      */
-    CertificateChecker(X509ExtendedTrustManager delegate, String store, boolean anyUsage) {
+    CertificateChecker(X509ExtendedTrustManager delegate, String store, boolean anyUsage, boolean resumes) {
         this.delegate = delegate;
         this.store = store;
         this.anyUsage = anyUsage;
+        this.resumes = resumes;
         this.trustsNobody = delegate.getAcceptedIssuers().length == 0;
     }
 
@@ -87,6 +91,10 @@ final class CertificateChecker extends X509ExtendedTrustManager {
                 chain,
                 () -> delegate.checkClientTrusted(chain, authType, engine),
                 () -> delegate.checkServerTrusted(chain, SIGNING, engine));
+        SSLSession session = engine.getHandshakeSession();
+        if (!resumes && session != null) {
+            session.invalidate(); // the JDK has no switch for resumption, but issues no ticket for an invalid session
+        }
     }
 
     @Override

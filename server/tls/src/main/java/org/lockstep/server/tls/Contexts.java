@@ -50,10 +50,10 @@ final class Contexts {
             case WANT -> ClientAuth.OPTIONAL;
             case NONE -> ClientAuth.NONE;
         };
-        boolean resumes = !Revocation.checks(config) && (checksDates || clientAuth == ClientAuth.NONE);
+        boolean resumes = !Revocation.isInForce(config) && (checksDates || clientAuth == ClientAuth.NONE);
         return config.supplier() != null ? supplied(config, false, clientAuth)
                 : build(material, provider, false, resumes, keys -> SslContextBuilder.forServer(keys).clientAuth(clientAuth)
-                        .trustManager(material.trustManager(anyUsage)));
+                        .trustManager(material.trustManager(anyUsage, resumes)));
     }
 
     /**
@@ -66,7 +66,7 @@ final class Contexts {
         String check = checksHosts ? "HTTPS" : null;
         if (config.supplier() == null) {
             return build(material, material.provider(), true, false, keys -> SslContextBuilder.forClient().keyManager(keys)
-                    .trustManager(material.trustManager(false)).endpointIdentificationAlgorithm(check));
+                    .trustManager(material.trustManager(false, false)).endpointIdentificationAlgorithm(check));
         }
         return withEachEngine(supplied(config, true, ClientAuth.NONE), engine -> {
             SSLParameters parameters = engine.getSSLParameters();
@@ -109,7 +109,7 @@ final class Contexts {
     /** Who resumes shows no certificate, so nobody would find out that it was revoked since, or has run out. */
     private static SslContext withoutResumption(SslContext context) {
         if (!(context.sessionContext() instanceof OpenSslSessionContext sessions)) {
-            context.sessionContext().setSessionTimeout(1); // seconds; the JDK takes 0 for ever
+            context.sessionContext().setSessionTimeout(1); // seconds, and 0 is for ever; CertificateChecker does the rest
             return context;
         }
         sessions.setSessionCacheEnabled(false);

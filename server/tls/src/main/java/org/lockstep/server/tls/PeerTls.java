@@ -32,6 +32,8 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     private static final int LOOK_SECONDS = 5;
     /** Whoever takes no bytes any more is not told that the connection ends. */
     private static final int FAREWELL_MILLIS = 10;
+    /** Without the port, no session is kept for resumption, which would skip the check of the peer's certificate. */
+    private static final int NO_PORT = -1;
 
     private final ScheduledThreadPoolExecutor helpers =
             new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("lockstep-peer-tls", true));
@@ -150,7 +152,7 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     @Override
     public void guardDial(Channel channel, PeerAddress peer) {
         if (current().dials()) {
-            channel.pipeline().addLast(quick(dialing.newHandler(channel.alloc(), peer.host(), peer.port(), helpers)),
+            channel.pipeline().addLast(quick(dialing.newHandler(channel.alloc(), peer.host(), NO_PORT, helpers)),
                     new HandshakeFailures.Explainer());
         }
     }

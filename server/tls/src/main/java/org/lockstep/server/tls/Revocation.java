@@ -33,10 +33,15 @@ final class Revocation {
         return config.crl() || config.ocsp();
     }
 
+    /** Also if the JVM's own trust manager does the checks. */
+    static boolean isInForce(TlsConfig config) {
+        return checks(config) || Boolean.getBoolean("com.sun.net.ssl.checkRevocation");
+    }
+
     /** The JDK and ZooKeeper 3.9 ignore {@code ocsp.enable} alone, so obeying it would lock out those whom they admit. */
     static Optional<String> warning(TlsConfig config) {
-        boolean ignored = Boolean.parseBoolean(Security.getProperty("ocsp.enable")) && !checks(config)
-                && !Boolean.getBoolean("com.sun.net.ssl.checkRevocation") && config.supplier() == null
+        boolean ignored = Boolean.parseBoolean(Security.getProperty("ocsp.enable")) && !isInForce(config)
+                && config.supplier() == null
                 && config.clientAuth() != TlsConfig.ClientAuth.NONE && config.keyStore().key().startsWith("ssl.");
         return !ignored ? Optional.empty() : Optional.of("Revoked certificates are accepted although the JVM has ocsp.enable=true,"
                 + " which makes ZooKeeper 3.10 reject them; set " + config.keyStore().key().replace("keyStore.location", "ocsp=true"));

@@ -106,8 +106,8 @@ final class TlsMaterial {
         return factory;
     }
 
-    /** Checks the other side's certificates; {@code anyUsage} is explained at {@link CertificateChecker}. */
-    X509ExtendedTrustManager trustManager(boolean anyUsage) {
+    /** Checks the other side's certificates; the parameters are explained at {@link CertificateChecker}. */
+    X509ExtendedTrustManager trustManager(boolean anyUsage, boolean resumes) {
         if (trust == null) {
             throw new IllegalStateException("a supplier class has its own trust manager");
         }
@@ -116,7 +116,8 @@ final class TlsMaterial {
                 config.trustStore() == null
                         ? "the JDK's trust store"
                         : config.trustStore().toString(),
-                anyUsage);
+                anyUsage,
+                resumes);
     }
 
     /** Whether this server could authenticate as a client. */
