@@ -9,6 +9,7 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -76,6 +77,27 @@ class PeerTlsOptionsTest {
             try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(server.host(), server.port())) {
                 assertEquals(first.getCertificate(), socket.getSession().getPeerCertificates()[0]);
             }
+        }
+    }
+
+    @Test
+    void aServerLosesItsConnectionsWhenItsAuthorityIsRemoved() throws Exception {
+        TlsKeys keys = new TlsKeys(directory.resolve("keys"));
+        TlsKeys retired = new TlsKeys(directory.resolve("retired"));
+        Path trusted = Files.writeString(directory.resolve("trusted.pem"),
+                keys.authority().getCertificatePEM() + retired.authority().getCertificatePEM());
+        try (EnsembleProcesses ensemble = ensemble(2)) {
+            for (ServerOptions each : ensemble.options()) {
+                TlsKeys issuer = each.serverId() == 1 ? keys : retired;
+                InProcessServer.embed(each).set("ssl.quorum.trustStore.location", trusted.toString())
+                        .set("ssl.quorum.keyStore.location", issuer.keyFile("server", issuer.server(), "pem").toString());
+            }
+            ensemble.launch();
+            Await.view(ensemble.server(0), "1,2");
+
+            Files.move(keys.trustFile("pem"), trusted, StandardCopyOption.ATOMIC_MOVE);
+
+            Await.until("the loss of the majority", () -> !ensemble.server(0).word("srvr").contains("Mode: "));
         }
     }
 

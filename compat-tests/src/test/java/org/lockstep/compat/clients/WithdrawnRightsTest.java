@@ -2,11 +2,20 @@ package org.lockstep.compat.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.lockstep.compat.servers.ServerProcess.HOST;
 
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.RevocationServer;
+import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Properties;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.ExistsRequest;
@@ -15,10 +24,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.compat.wire.FrameSocket;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.state.acl.DigestAuth;
+import org.lockstep.wire.door.FreePorts;
 
 /** A running server closes the connections whose rights are taken away, and no others. */
 @Tag("slow")
@@ -32,6 +45,7 @@ class WithdrawnRightsTest {
     @RegisterExtension
     final Cleanup cleanup = new Cleanup();
 
+    private final int securePort = FreePorts.next();
     private Properties settings;
     private LockstepServer server;
 
@@ -80,5 +94,109 @@ class WithdrawnRightsTest {
 
         assertThrows(IOException.class, () -> read(leaked));
         read(ordinary);
+    }
+
+    private TlsKeys startWithTls() throws Exception {
+        TlsKeys keys = new TlsKeys(directory.resolve("keys"));
+        String keyStore = keys.keyFile("server", keys.client("CN=server"), "pem").toString();
+        settings.setProperty("ssl.keyStore.location", keyStore);
+        settings.setProperty("ssl.trustStore.location", keys.trustFile("pem").toString());
+        settings.setProperty("secureClientPort", Integer.toString(securePort));
+        settings.setProperty("secureClientPortAddress", HOST);
+        start();
+        return keys;
+    }
+
+    /** @param key null for a client without a certificate */
+    private static SSLContext contextOf(TlsKeys keys, X509Bundle key) throws Exception {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                key == null ? null : key.toKeyManagerFactory().getKeyManagers(),
+                new TrustManager[] {keys.authority().toTrustManager()},
+                null);
+        return context;
+    }
+
+    private RawClient connect(TlsKeys keys, X509Bundle key) throws Exception {
+        return connect(contextOf(keys, key));
+    }
+
+    private RawClient connect(SSLContext context) throws Exception {
+        Socket socket = context.getSocketFactory().createSocket();
+        InetSocketAddress address = new InetSocketAddress(HOST, securePort);
+        RawClient client =
+                cleanup.closeLater(new RawClient(new FrameSocket(socket, address, TIMEOUT_MILLIS, TIMEOUT_MILLIS)));
+        client.handshake(TIMEOUT_MILLIS);
+        return client;
+    }
+
+    private static void awaitClose(RawClient client) throws Exception {
+        Await.until("the end of the connection", () -> {
+            try {
+                read(client);
+                return false;
+            } catch (IOException closed) {
+                return true;
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"OPENSSL", "JDK"})
+    void aReloadEndsTheRightsThatItTakesFromCertificates(String provider) throws Exception {
+        settings.setProperty("ssl.sslProvider", provider);
+        settings.setProperty("ssl.clientAuth", "want");
+        settings.setProperty("X509AuthenticationProvider.superUser", "CN=admin");
+        TlsKeys keys = startWithTls();
+        TlsKeys retired = new TlsKeys(directory.resolve("retired"));
+        Path both = Files.writeString(
+                directory.resolve("both.pem"),
+                keys.authority().getCertificatePEM() + retired.authority().getCertificatePEM());
+        reload("ssl.trustStore.location", both.toString());
+        X509Bundle intermediate = new CertificateBuilder()
+                .subject("CN=intermediate")
+                .setIsCertificateAuthority(true)
+                .ecp256()
+                .buildIssuedBy(keys.authority());
+        SSLContext app = contextOf(
+                keys, new CertificateBuilder().subject("CN=app").ecp256().buildIssuedBy(intermediate));
+        RawClient ordinary = connect(app);
+        RawClient resumed = connect(app);
+        RawClient admin = connect(keys, keys.client("CN=admin"));
+        RawClient anonymous = connect(keys, null);
+        RawClient ofRetired = connect(keys, retired.client("CN=app"));
+
+        reload("X509AuthenticationProvider.superUser", "CN=successor");
+        awaitClose(admin);
+        read(anonymous);
+        reload("ssl.clientAuth", "need");
+        awaitClose(anonymous);
+        read(ofRetired);
+        reload("ssl.trustStore.location", keys.trustFile("pem").toString());
+        awaitClose(ofRetired);
+        read(ordinary);
+        read(resumed);
+    }
+
+    /** The JDK caches a revocation list for 30 s. */
+    @Tag("release")
+    @Test
+    void aRevocationEndsAnOpenConnectionButAMissingListDoesNot() throws Exception {
+        TlsKeys keys = startWithTls();
+        RevocationServer lists = RevocationServer.getInstance();
+        lists.register(keys.authority());
+        RawClient withoutList = connect(keys, keys.client("CN=unknown"));
+        reload("ssl.crl", "true");
+        X509Bundle key = new CertificateBuilder()
+                .subject("CN=stolen")
+                .ecp256()
+                .addCrlDistributionPoint(lists.getCrlUri(keys.authority()))
+                .buildIssuedBy(keys.authority());
+        RawClient stolen = connect(keys, key);
+
+        lists.revoke(key, Instant.now());
+
+        awaitClose(stolen);
+        read(withoutList);
     }
 }

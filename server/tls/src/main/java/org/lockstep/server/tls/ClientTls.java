@@ -33,7 +33,7 @@ public final class ClientTls implements TlsTerms {
         adopt(config);
     }
 
-    /** Goes by {@code config} for whoever connects from now on; when its keys are refused, nothing changes. */
+    /** Goes by {@code config} from now on; when its keys are refused, nothing changes. */
     public void renew(ServerConfig config) throws ConfigException {
         keys.renew(config.tls());
         adopt(config);
@@ -41,8 +41,24 @@ public final class ClientTls implements TlsTerms {
 
     /** The same for all but the keys. */
     public void adopt(ServerConfig config) {
-        rules = config.certificateRules();
+        CertificateRules before = rules;
+        CertificateRules after = config.certificateRules();
+        rules = after;
         arrivalsOfAddressMax = config.maxClientCnxns();
+        keys.connections().closeIf(certificate -> losesRights(certificate, before, after),
+                "the new settings no longer grant its certificate the same rights");
+    }
+
+    /** A stricter check of hosts is left to the next handshake, because it may need the name server. */
+    private static boolean losesRights(X509Certificate certificate, CertificateRules before, CertificateRules after) {
+        if (after.checksHost() && (!before.checksHost() || before.asksDns() && !after.asksDns())) {
+            return true;
+        }
+        try {
+            return !CertificateIds.of(certificate, after).containsAll(CertificateIds.of(certificate, before));
+        } catch (CertificateException unreadable) {
+            return true;
+        }
     }
 
     public ServerTls keys() {

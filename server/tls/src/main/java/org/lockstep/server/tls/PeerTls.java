@@ -37,6 +37,7 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
 
     private final ScheduledThreadPoolExecutor helpers =
             new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("lockstep-peer-tls", true));
+    private final TlsConnections connections = new TlsConnections();
     private volatile SslContext dialed;
     private volatile SslContext dialing;
     private volatile List<CertificateExpiry> certificates = List.of();
@@ -96,6 +97,7 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
         usageProblem(newConfig, loaded).ifPresent(problem -> LOG.error("TLS cannot work: {}", problem));
         config = newConfig;
         read = before;
+        connections.checkAgainst(loaded);
     }
 
     /** The certificates that new connections depend on. Does not wait for a reload. */
@@ -104,6 +106,7 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     }
 
     private synchronized void look() {
+        connections.checkIfDue();
         FileStamps now = FileStamps.of(config.keys());
         if (!config.keys().reload() || now.equals(read)) {
             return;
@@ -132,9 +135,9 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
         return quick(context.newHandler(buffers, helpers));
     }
 
-    private static SslHandler quick(SslHandler handler) {
+    private SslHandler quick(SslHandler handler) {
         handler.setCloseNotifyFlushTimeoutMillis(FAREWELL_MILLIS);
-        return handler;
+        return connections.watch(handler);
     }
 
     /** Finds out by the first bytes whether the other end speaks TLS. */

@@ -23,7 +23,7 @@ import org.lockstep.wire.door.ClientLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The keys that hold now. New ones are for connections that come later. */
+/** The keys that hold now. New ones are for connections that come later, but open ones must stay trusted. */
 public final class ServerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
     private static final ClientLog CLIENT_LOG = ClientLog.of(ServerTls.class);
@@ -38,6 +38,7 @@ public final class ServerTls {
     }
 
     private final boolean checksDates;
+    private final TlsConnections connections = new TlsConnections();
     private volatile ListenerContexts contexts;
     private volatile List<CertificateExpiry> certificates = List.of();
     private TlsMaterial material;
@@ -67,6 +68,7 @@ public final class ServerTls {
         loaded.logFindings();
         config = newConfig;
         read = before;
+        connections.checkAgainst(loaded);
     }
 
     /** @throws ConfigException when no handshake can succeed with these keys */
@@ -74,8 +76,9 @@ public final class ServerTls {
         material.requireUsable();
     }
 
-    /** To be called now and then: takes keys whose files have changed. */
+    /** To be called now and then: takes keys whose files have changed, and checks the open connections. */
     public synchronized void look() {
+        connections.checkIfDue();
         FileStamps now = FileStamps.of(config);
         if (!config.reload() || now.equals(read)) {
             return;
@@ -128,7 +131,12 @@ public final class ServerTls {
 
     SslHandler newHandler(ByteBufAllocator buffers, InetAddress client) {
         ListenerContexts now = contexts;
-        return now.checksRevocation() ? now.of(client).newHandler(buffers, HELPERS) : now.of(client).newHandler(buffers);
+        return connections.watch(
+                now.checksRevocation() ? now.of(client).newHandler(buffers, HELPERS) : now.of(client).newHandler(buffers));
+    }
+
+    TlsConnections connections() {
+        return connections;
     }
 
     /** Takes note of a failed handshake, and returns its cause for the log. */
