@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.servers.ServerProcess.HOST;
 
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -493,20 +494,20 @@ class KeepClientsTest {
 
         Takeover takeover = server.takeOverUntil(Step.RELEASED);
         int creates = 500; // more than fit into one time slice
-        for (RawClient client : leaving) {
-            client.send(PING_XID, OpCode.ping, null);
-            client.send(3, OpCode.exists, new ExistsRequest("/", false));
-            for (int i = 0; i < creates; i++) {
-                client.send(4 + i, OpCode.create, sequential("/last-words/", CreateMode.PERSISTENT_SEQUENTIAL));
-            }
-            client.send(4 + creates, OpCode.closeSession, null);
+        ByteArrayOutputStream requests = new ByteArrayOutputStream();
+        requests.writeBytes(RawClient.request(PING_XID, OpCode.ping, null));
+        requests.writeBytes(RawClient.request(3, OpCode.exists, new ExistsRequest("/", false)));
+        for (int i = 0; i < creates; i++) {
+            CreateRequest create = sequential("/last-words/", CreateMode.PERSISTENT_SEQUENTIAL);
+            requests.writeBytes(RawClient.request(4 + i, OpCode.create, create));
         }
+        requests.writeBytes(RawClient.request(4 + creates, OpCode.closeSession, null));
+        RawClient resetting = leaving.get(1);
+        resetting.write(requests.toByteArray()); // first and in one piece: a reset discards what has not been sent
+        assertEquals(PING_XID, resetting.readReply().getXid());
+        leaving.get(0).write(requests.toByteArray());
         leaving.get(0).socket().shutdownOutput();
         assertTrue(leaving.get(0).isClosedByServer());
-        RawClient resetting = leaving.get(1);
-        resetting.send(PING_XID, OpCode.ping, null);
-        assertEquals(PING_XID, resetting.readReply().getXid());
-        assertEquals(PING_XID, resetting.readReply().getXid()); // a reset discards what has not been sent
         resetting.socket().setSoLinger(true, 0);
         resetting.close();
         server.continueFrom(Step.RELEASED);
