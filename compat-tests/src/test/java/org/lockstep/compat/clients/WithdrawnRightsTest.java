@@ -12,8 +12,11 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.time.Instant;
 import java.util.Properties;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.apache.zookeeper.ZooDefs.OpCode;
@@ -176,6 +179,33 @@ class WithdrawnRightsTest {
         awaitClose(ofRetired);
         read(ordinary);
         read(resumed);
+    }
+
+    @Test
+    void aMissingRevocationListClosesNobodyWhateverTheOrderOfTheChain() throws Exception {
+        settings.setProperty("ssl.clientAuth", "want");
+        TlsKeys keys = startWithTls();
+        X509Bundle key = keys.client("CN=app");
+        Certificate[] chain = {key.getCertificate(), keys.client("CN=unrelated").getCertificate()};
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setKeyEntry("key", key.getKeyPair().getPrivate(), new char[0], chain);
+        KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
+        factory.init(store, new char[0]);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                factory.getKeyManagers(), new TrustManager[] {keys.authority().toTrustManager()}, null);
+        RawClient client = connect(context);
+        settings.setProperty("ssl.crl", "true");
+
+        // Each of these ends in a pass over all connections, in no particular order.
+        for (int pass = 0; pass < 5; pass++) {
+            reload("ssl.clientAuth", "want");
+            RawClient anonymous = connect(keys, null);
+            reload("ssl.clientAuth", "need");
+            awaitClose(anonymous);
+        }
+        read(client);
     }
 
     /** The JDK caches a revocation list for 30 s. */

@@ -4,10 +4,8 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -73,10 +71,10 @@ final class TlsConnections {
     }
 
     private void closeDistrusted(TlsMaterial stores) {
-        Map<List<X509Certificate>, Optional<String>> verdicts = new HashMap<>();
+        TrustReview review = new TrustReview(stores);
         chains.forEach((channel, chain) -> {
             if (stores.equals(material)) { // otherwise a newer check has taken over
-                verdicts.computeIfAbsent(chain, stores::whyDistrusted).ifPresent(why -> close(channel, why));
+                review.whyDistrusted(chain).ifPresent(why -> close(channel, why));
             }
         });
     }

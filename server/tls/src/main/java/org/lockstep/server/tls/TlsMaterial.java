@@ -4,19 +4,10 @@ import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertPathValidatorException.BasicReason;
-import java.security.cert.CertPathValidatorException.Reason;
-import java.security.cert.CertificateException;
-import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -38,8 +29,6 @@ import org.slf4j.LoggerFactory;
 final class TlsMaterial {
     private static final Logger LOG = LoggerFactory.getLogger(TlsMaterial.class);
     private static final char[] IN_MEMORY_PASSWORD = "never leaves this process".toCharArray();
-    private static final Set<Reason> WITHDRAWALS =
-            Set.of(BasicReason.REVOKED, BasicReason.INVALID_SIGNATURE, PKIXReason.NO_TRUST_ANCHOR);
 
     private final TlsConfig config;
     private final List<KeyEntry> keys;
@@ -129,34 +118,6 @@ final class TlsMaterial {
                         : config.trustStore().toString(),
                 anyUsage,
                 resumes);
-    }
-
-    /**
-     * Why an open connection with these certificates, which may be none, must end. An expiry or a revocation check that
-     * gets no answer is no reason: nobody has withdrawn anything, and all connections would end at once.
-     */
-    Optional<String> whyDistrusted(List<X509Certificate> chain) {
-        if (chain.isEmpty()) {
-            return Optional.of("it has presented no certificate, which is now required")
-                    .filter(_ -> config.clientAuth() == TlsConfig.ClientAuth.NEED);
-        }
-        if (trust == null) {
-            return Optional.empty();
-        }
-        try {
-            trustManager(false, false).checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
-            return Optional.empty();
-        } catch (CertificateException e) {
-            boolean isWithdrawn = trust.getAcceptedIssuers().length == 0
-                    || Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-                            .anyMatch(TlsMaterial::isWithdrawal);
-            return isWithdrawn ? Optional.ofNullable(e.getMessage()) : Optional.empty();
-        }
-    }
-
-    private static boolean isWithdrawal(Throwable cause) {
-        return cause instanceof CertPathBuilderException
-                || cause instanceof CertPathValidatorException invalid && WITHDRAWALS.contains(invalid.getReason());
     }
 
     /** Whether this server could authenticate as a client. */
