@@ -18,8 +18,8 @@ import org.lockstep.wire.ErrorCode;
 
 /**
  * Troubles that all servers share, alone or with a second fault on top. They stay within ZooKeeper's limits, so no
- * session may expire, and no running server may lose a client. Only a request that waits for slow disks may outlast its
- * client's patience, because pings wait behind it.
+ * session may expire, and no running server may lose a client. Only a request that waits for slow disks or a long
+ * request may outlast its client's patience, because pings wait behind it.
  */
 final class SharedTroubles {
     private static final long TROUBLE_NANOS = 30 * SECOND;
@@ -82,7 +82,7 @@ final class SharedTroubles {
     /** The clients whose server has crashed, or whose connection was broken. */
     private final List<SteadyClient> excused = new ArrayList<>();
 
-    private boolean hadSlowDisks;
+    private boolean hadSlowWrites;
 
     private SharedTroubles(long number, int voters, int observers, FsyncPolicy policy, PrintStream trace) {
         simulation = new Simulation(SimConfig.withDefaultTimeouts(number, voters, observers, policy), trace);
@@ -135,7 +135,7 @@ final class SharedTroubles {
                 require(
                         client.disconnections() == 0
                                 || excused.contains(client)
-                                || hadSlowDisks && client.hasTimedOut(),
+                                || hadSlowWrites && client.hasTimedOut(),
                         "a client that %s is disconnected at %d ms, and tries server %d next%n%s",
                         client.work(),
                         world.now() / MILLI,
@@ -211,7 +211,7 @@ final class SharedTroubles {
     }
 
     private void slowDisks(long fsyncNanos, Runnable meanwhile) {
-        hadSlowDisks = true;
+        hadSlowWrites = true;
         machines.forEach(machine -> machine.setFsyncNanos(fsyncNanos + world.some(fsyncNanos / 50)));
         meanwhile.run();
         machines.forEach(machine -> machine.setFsyncNanos(0));
@@ -382,6 +382,7 @@ final class SharedTroubles {
     }
 
     private void beginLongRequest(Client writer) {
+        hadSlowWrites = true;
         setStepNanos(8 * MILLI);
         writer.sendBeside(
                 SubtreeRequests.multi(IntStream.range(0, LONG_REQUEST_ZNODES)
