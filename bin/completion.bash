@@ -23,7 +23,7 @@ _lockstep_words() {
             ;;
         ensemble:*) [[ -n $FIRST ]] && echo -n -p -s -f || echo start stop restart status kill logs ;;
         status:*) echo --server --config -o --output ;;
-        top:*) echo --server --config -n -d --iterations --delay ;;
+        top:*) echo --server --config --password-file -n -d --iterations --delay ;;
         events:*) echo --server --config --since -f --follow -o --output ;;
         sessions:*) echo --server --config --password-file --id --client --path -n --limit --after -o --output ;;
         history:*) echo --server --config --password-file -n --limit -o --output ;;

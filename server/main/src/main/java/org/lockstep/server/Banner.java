@@ -45,6 +45,6 @@ final class Banner {
 
     /** The admin server opens earlier, but those who wait for this line expect the client port to be open too. */
     static void printAdminPort(AdminConfig config, int port) {
-        LOG.info("Started AdminServer on address {}, port {} and command URL {}", config.address(), port, config.commandUrl());
+        LOG.info("Started AdminServer on address {}, port {} and command URL {}", config.addresses().getFirst(), port, config.commandUrl());
     }
 }

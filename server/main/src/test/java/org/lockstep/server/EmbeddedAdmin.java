@@ -1,5 +1,6 @@
 package org.lockstep.server;
 
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.lockstep.server.admin.Facts;
@@ -27,7 +28,7 @@ public final class EmbeddedAdmin implements Facts {
     public static String open(Facts facts) {
         int port = FreePorts.next();
         AdminServer.open(
-                new AdminConfig(true, null, true, "127.0.0.1", port, "/commands", 60_000, false, "", 0, false, null),
+                new AdminConfig(true, null, true, List.of("127.0.0.1"), false, port, "/commands", 60_000, false, "", 0, false, null),
                 facts,
                 "");
         return "127.0.0.1:" + port;

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.top.EnsembleMetrics;
 import org.lockstep.cli.top.TopScreen;
@@ -28,13 +29,16 @@ import picocli.CommandLine.Option;
             "1:The admin server did not respond.",
             "3:Invalid arguments or configuration."
         },
-        footer = Tool.TLS_HELP)
+        footer = {"On another host, paths need the super user's password or a client certificate.", Tool.TLS_HELP})
 final class TopCommand extends Tool {
     @Mixin
     private Target target;
 
     @Mixin
     private ServerOption server = ServerOption.optional(AdminAddress.OPTION_HELP);
+
+    @Mixin
+    private Credentials credentials;
 
     @Option(
             names = {"-n", "--iterations"},
@@ -54,15 +58,18 @@ final class TopCommand extends Tool {
             throw usageError("-n and -d must be zero or a positive number.");
         }
         Connector connector = connector(target.configFile(server));
-        List<AdminAddress> servers = new ArrayList<>(target.adminServers(server, this, connector, false));
+        String user = optionalUser(credentials);
+        // Only the paths need the password, so it is left out where it would be a reason to refuse the port.
+        boolean sendsOverHttp = user != null && !connector.tls().isRequired();
+        List<AdminAddress> servers = new ArrayList<>(target.adminServers(server, this, connector, sendsOverHttp));
         String path = commandsPath() + "/ensemble";
         try (TopScreen screen = TopScreen.open(isOnTerminal(), iterations != 1, out(), err())) {
-            boolean responded = update(screen, connector, servers, path);
+            boolean responded = update(screen, connector, servers, path, user);
             for (int done = 1; iterations == 0 || done < iterations; done++) {
                 if (screen.awaitQuit((long) (delaySeconds * 1000))) {
                     return 0;
                 }
-                responded = update(screen, connector, servers, path);
+                responded = update(screen, connector, servers, path, user);
             }
             return responded ? 0 : 1;
         } catch (IOException e) {
@@ -71,12 +78,14 @@ final class TopCommand extends Tool {
     }
 
     /** Moves each server that fails to the end of {@code servers}, so that later updates do not wait for it. */
-    private boolean update(TopScreen screen, Connector connector, List<AdminAddress> servers, String path) {
+    private boolean update(
+            TopScreen screen, Connector connector, List<AdminAddress> servers, String path, @Nullable String user) {
         List<String> errors = new ArrayList<>();
         for (AdminAddress admin : List.copyOf(servers)) {
             try {
                 URI url = AdminUrl.parse(admin.url(), path).orElseThrow(() -> usageError("Invalid admin.commandURL."));
-                screen.show(new TopText(EnsembleMetrics.fetch(connector, url), isOnTerminal()));
+                boolean maySend = url.getScheme().equals("https") || !connector.tls().isRequired();
+                screen.show(new TopText(EnsembleMetrics.fetch(connector, url, maySend ? user : null), isOnTerminal()));
                 return true;
             } catch (IOException e) {
                 // The screen cuts long lines.

@@ -79,9 +79,9 @@ public final class AdminServer {
         List<Command> commands = new ArrayList<>(new ServerCommands(initialConfiguration).all(members::freeBytesOfOthers));
         commands.addAll(ClientCommands.ALL);
         commands.addAll(EnsembleCommands.ALL);
-        commands.add(new Command(List.of("ensemble"), Command.Need.NOTHING, (asked, query) -> members.all(true)));
+        commands.add(new Command(List.of("ensemble"), Command.Need.NOTHING, (asked, query) -> members.all(query, true)));
         try {
-            return open("admin.serverPort", config.address(), config.port(), config.idleTimeoutMillis(),
+            return open("admin.serverPort", config.addresses(), config.port(), config.idleTimeoutMillis(),
                     config.tls() == null ? null
                             : new AdminTls(config, AdminConfig::tls, config.takesPlainText(), facts, timeline.thread()),
                     first(new CommandPages(facts, config.commandUrl(), commands)::answer, new HealthPages(facts)::answer,
@@ -121,6 +121,17 @@ public final class AdminServer {
             }
             return Answer.text(404, "not found\n");
         };
+    }
+
+    /** Returns the port if any of the addresses is open. If any free port will do, all get that of the first. */
+    private OptionalInt open(String key, List<String> hosts, int port, int idleTimeoutMillis, Consumer<Channel> tls,
+            Function<Query, Answer> pages) {
+        OptionalInt bound = OptionalInt.empty();
+        for (String host : hosts) {
+            OptionalInt next = open(key, host, bound.orElse(port), idleTimeoutMillis, tls, pages);
+            bound = bound.isPresent() ? bound : next;
+        }
+        return bound;
     }
 
     private OptionalInt open(String key, String host, int port, int idleTimeoutMillis, Consumer<Channel> tls,

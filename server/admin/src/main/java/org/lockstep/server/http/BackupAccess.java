@@ -18,14 +18,12 @@ import org.lockstep.state.acl.Identities;
  *
  * @param unrestricted whether it may download everything, whatever the ACLs say
  * @param identities what its password proves; its address grants nothing, because that may be a proxy's
- * @param refusal why it could not read anything as a client, or null
  * @param view the newest decided one; null before the first
  */
 @NullMarked
 record BackupAccess(
         boolean unrestricted,
         Identities identities,
-        @Nullable String refusal,
         @Nullable ViewRecord view,
         Path dataDirectory) {
 
@@ -35,12 +33,10 @@ record BackupAccess(
         SignedIn who = SignedIn.of(query, config);
         Identities identities = who == null ? Identities.NONE : who.withoutAddress();
         boolean privileged = config.snapshotsIgnoreAcls() || who != null && who.isSuper();
-        boolean locksOut = !privileged && ZnodePages.refusal(config, identities) != null;
         ViewRecord view = server.backupSource().replica().status().decided();
         return new BackupAccess(
                 privileged || server.backupSource().replica().state().options().skipAcl(),
                 identities,
-                locksOut ? "this server requires clients to authenticate in a way that the caller did not" : null,
                 view,
                 server.stateDirectory());
     }

@@ -29,18 +29,23 @@ final class Busiest {
         if (config == null) {
             return null;
         }
-        SignedIn who = SignedIn.of(query, config);
-        return here(facts, who == null ? Identities.NONE : who.withoutAddress());
+        return here(facts, SignedIn.identitiesOf(query, config), Admission.refusal(config, query) == null);
+    }
+
+    /** What this server contributes to the overview of the ensemble; null while there is no server to be asked. */
+    static Map<String, Object> forOverview(Facts facts) {
+        ServerConfig config = facts.ask(ServerFacts::config);
+        return config == null ? null : here(facts, Identities.NONE, Admission.admitsAnonymousCallers(config));
     }
 
     /** Null while there is no server to be asked. */
-    static Map<String, Object> here(Facts facts, Identities reader) {
+    private static Map<String, Object> here(Facts facts, Identities reader, boolean isAdmitted) {
         TrafficCounts counts = facts.ask(ServerFacts::traffic);
         if (counts == null) {
             return null;
         }
         HotSpots hot = HotSpots.of(counts);
-        List<Spot> paths = facts.ask(server -> FindablePaths.of(hot.paths(), server, reader));
+        List<Spot> paths = facts.ask(server -> FindablePaths.of(hot.paths(), server, reader, isAdmitted));
         if (paths == null) {
             return null;
         }
@@ -56,11 +61,17 @@ final class Busiest {
         return data;
     }
 
-    /** @param tops what {@link #here} has said at each server; whatever else is among them does not count */
-    static Map<String, Object> together(List<?> tops) {
+    /**
+     * @param tops what {@link #forOverview} has said at each server; whatever else is among them does not count
+     * @param isAdmitted false to leave the paths out
+     */
+    static Map<String, Object> together(List<?> tops, boolean isAdmitted) {
         Map<String, Object> data = new LinkedHashMap<>();
         data.put(RATE, rounded(tops.stream().mapToDouble(Busiest::rate).sum()));
         LISTS.forEach(list -> data.put(list.getKey(), together(tops, list.getKey(), list.getValue())));
+        if (!isAdmitted) {
+            data.put("paths", List.of());
+        }
         return data;
     }
 

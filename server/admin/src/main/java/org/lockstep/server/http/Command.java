@@ -18,9 +18,11 @@ record Command(List<String> names, Need needs, Work work) {
     enum Need {
         /** The process. */
         NOTHING,
+        /** A caller that passes the {@link Admission}. */
+        ADMISSION,
         /** A server that serves clients. */
         SERVING,
-        /** The same, and somebody who may administer the root znode. */
+        /** Both, and the caller may administer the root znode. */
         ADMINISTRATOR,
         /** The same, with every permission on the root znode. */
         ALL_PERMISSIONS

@@ -49,11 +49,13 @@ final class CommandPages {
     }
 
     private Answer run(Command command, Query query) {
-        if (command.needs() != Command.Need.NOTHING && !Boolean.TRUE.equals(facts.ask(server -> server.isServing()))) {
+        boolean needsService = command.needs() != Command.Need.NOTHING && command.needs() != Command.Need.ADMISSION;
+        if (needsService && !Boolean.TRUE.equals(facts.ask(server -> server.isServing()))) {
             return failed(200, command.name(), NOT_SERVING);
         }
         Failure refusal = switch (command.needs()) {
             case NOTHING, SERVING -> null;
+            case ADMISSION -> admission(query);
             case ADMINISTRATOR -> refusal(query, "the ADMIN permission", Perms.ADMIN);
             case ALL_PERMISSIONS -> refusal(query, "all permissions", Perms.READ, Perms.WRITE, Perms.CREATE, Perms.DELETE, Perms.ADMIN);
         };
@@ -77,6 +79,11 @@ final class CommandPages {
         return Answer.json(error instanceof Failure failure ? failure.status() : 200, all);
     }
 
+    private Failure admission(Query query) {
+        ServerConfig config = facts.ask(ServerFacts::config);
+        return config == null ? new Failure(200, NOT_SERVING) : Admission.refusal(config, query);
+    }
+
     /** Why who asks may not administer; null when he may. Clients take 401 and 403 for final, so only a server that answers says them. */
     private Failure refusal(Query query, String required, int... permissions) {
         if (query.authorization() == null) {
@@ -89,6 +96,10 @@ final class CommandPages {
         SignedIn who = SignedIn.of(query, config);
         if (who == null) {
             return new Failure(401, "Failed to authenticate: Authorization must be: digest user:password");
+        }
+        Failure notAdmitted = Admission.refusal(config, query);
+        if (notAdmitted != null) {
+            return notAdmitted;
         }
         Boolean may = facts.ask(server -> IntStream.of(permissions).allMatch(each -> server.rootAllows(each, who.identities())));
         if (may == null) {

@@ -13,8 +13,8 @@ final class FindablePaths {
     private FindablePaths() {}
 
     /** What is below a node that {@code reader} may not list counts for that node. The busiest first. */
-    static List<Spot> of(List<Spot> paths, ServerFacts server, Identities reader) {
-        boolean served = server.isServing() && ZnodePages.refusal(server.config(), reader) == null;
+    static List<Spot> of(List<Spot> paths, ServerFacts server, Identities reader, boolean isAdmitted) {
+        boolean served = isAdmitted && server.isServing();
         Map<String, Double> rates = new TreeMap<>();
         for (Spot spot : paths) {
             rates.merge(served ? findable(spot.name(), server, reader) : "/", spot.requestsPerSecond(), Double::sum);

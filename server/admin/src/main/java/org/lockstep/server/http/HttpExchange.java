@@ -23,7 +23,6 @@ import io.netty.handler.timeout.IdleStateEvent;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -178,7 +177,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
             Map<String, String> parameters = new HashMap<>();
             uri.parameters().forEach((name, values) -> parameters.put(name, values.get(0)));
             return new Query(request.method().name(), uri.path(), parameters, request.headers().get(HttpHeaderNames.AUTHORIZATION),
-                    ((InetSocketAddress) context.channel().remoteAddress()).getAddress(), body(context, request));
+                    Origin.of(context.channel(), request.headers()), body(context, request));
         } catch (IllegalArgumentException e) {
             return null;
         }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.state.acl.DigestAuth;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.ErrorCode;
 
@@ -28,13 +29,12 @@ final class MaskedPaths {
         if (config == null) {
             return null;
         }
-        SignedIn who = SignedIn.of(query, config);
-        if (who != null && who.isSuper()) {
-            return UnaryOperator.identity();
-        }
-        Identities reader = who == null ? Identities.NONE : who.withoutAddress();
-        if (ZnodePages.refusal(config, reader) != null) {
+        if (Admission.refusal(config, query) != null) {
             return path -> "/" + Secrets.MASK;
+        }
+        Identities reader = SignedIn.identitiesOf(query, config);
+        if (reader.ids().contains(DigestAuth.SUPER)) {
+            return UnaryOperator.identity();
         }
         Set<String> distinct = new HashSet<>();
         paths.forEach(path -> distinct.add(parentOf(path)));

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.server.admin.Facts;
-import org.lockstep.state.acl.Identities;
+import org.lockstep.server.admin.ServerFacts;
+import org.lockstep.server.config.ServerConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,13 +51,14 @@ final class Members {
      * @param patient waits for the others when nobody has looked of late; else they are there at the next look
      * @return null while there is no server to be asked
      */
-    Map<String, Object> all(boolean patient) {
+    Map<String, Object> all(Query query, boolean patient) {
         List<Map<String, Object>> servers = facts.ask(Glance::servers);
-        Integer own = facts.ask(server -> server.config().serverId());
+        ServerConfig config = facts.ask(ServerFacts::config);
         Map<String, Object> role = facts.ask(Glance::role);
-        if (servers == null || own == null || role == null) {
+        if (servers == null || config == null || role == null) {
             return null;
         }
+        int own = config.serverId();
         Map<Object, Map<?, ?>> figures = new TreeMap<>(others(servers, own, patient));
         Map<String, Object> ownFigures = ownFigures();
         if (ownFigures != null) {
@@ -67,7 +69,8 @@ final class Members {
         Map<String, Object> data = new LinkedHashMap<>();
         data.put("servers", servers);
         data.put("self", role);
-        data.put("top", Busiest.together(figures.values().stream().map(ofOne -> ofOne.get("top")).toList()));
+        data.put("top", Busiest.together(figures.values().stream().map(ofOne -> ofOne.get("top")).toList(),
+                Admission.refusal(config, query) == null));
         return data;
     }
 
@@ -195,7 +198,7 @@ final class Members {
         if (figures != null) {
             figures.putAll(timeline.newest());
             figures.putAll(Disk.figures(facts));
-            figures.put("top", Busiest.here(facts, Identities.NONE));
+            figures.put("top", Busiest.forOverview(facts));
         }
         return figures;
     }

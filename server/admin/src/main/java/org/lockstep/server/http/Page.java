@@ -47,7 +47,7 @@ final class Page {
     private Answer status(Query query) {
         Map<String, Object> data = new LinkedHashMap<>();
         Map<String, Object> glance = facts.ask(Glance::at);
-        Map<String, Object> all = glance == null ? null : members.all(false);
+        Map<String, Object> all = glance == null ? null : members.all(query, false);
         if (all == null) { // it starts, or starts over in this moment
             data.put("serving", false);
         } else {

@@ -1,7 +1,6 @@
 package org.lockstep.server.http;
 
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.util.Map;
 
 /**
@@ -14,7 +13,7 @@ import java.util.Map;
  * @param from who asks
  * @param body of a POST, to be read once; null when there is none
  */
-record Query(String method, String path, Map<String, String> parameters, String authorization, InetAddress from, InputStream body) {
+record Query(String method, String path, Map<String, String> parameters, String authorization, Origin from, InputStream body) {
     boolean isPost() {
         return method.equals("POST");
     }

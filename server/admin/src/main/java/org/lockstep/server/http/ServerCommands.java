@@ -1,6 +1,7 @@
 package org.lockstep.server.http;
 
 import static org.lockstep.server.http.Command.Need.ADMINISTRATOR;
+import static org.lockstep.server.http.Command.Need.ADMISSION;
 import static org.lockstep.server.http.Command.Need.NOTHING;
 import static org.lockstep.server.http.Command.Need.SERVING;
 
@@ -45,14 +46,14 @@ final class ServerCommands {
                 command(SERVING, (facts, query) -> serverStats(facts, false), "server_stats", "srvr"),
                 command(SERVING, (facts, query) -> serverStats(facts, true), "stats", "stat"),
                 command(SERVING, ServerCommands::directories, "dirs"),
-                command(SERVING, (facts, query) -> Map.of("initial_configuration", initialConfiguration),
+                command(ADMISSION, (facts, query) -> Map.of("initial_configuration", initialConfiguration),
                         "initial_configuration", "icfg"),
                 command(SERVING, (facts, query) -> facts.ask(server -> Map.of("read_only", server.mode().equals("read-only"))),
                         "is_read_only", "isro"),
                 command(SERVING, ServerCommands::lastSnapshot, "last_snapshot", "lsnp"),
                 command(SERVING, (facts, query) -> Map.of("digests", List.of()), "hash"),
                 command(NOTHING, (facts, query) -> new LinkedHashMap<>(SettingsText.environment()), "environment", "env", "envi"),
-                command(NOTHING, (facts, query) -> properties(), "system_properties", "sysp"),
+                command(ADMISSION, (facts, query) -> properties(), "system_properties", "sysp"),
                 command(NOTHING, (facts, query) -> Map.of("tracemask", TRACE_MASK), "get_trace_mask", "gtmk"),
                 command(NOTHING, (facts, query) -> setTraceMask(query), "set_trace_mask", "stmk"),
                 command(ADMINISTRATOR, (facts, query) -> facts.ask(server -> {

@@ -42,7 +42,7 @@ public final class SessionsPage {
     private final EventsPage events;
 
     /** @param pathRefusal why this caller may see no path; null if ACLs decide */
-    private record Caller(Identities identities, @Nullable String pathRefusal) {}
+    private record Caller(Identities identities, CommandPages.@Nullable Failure pathRefusal) {}
 
     /** Becomes the response. */
     private static final class Refusal extends Exception {
@@ -76,7 +76,7 @@ public final class SessionsPage {
         if (who == null) {
             throw new Refusal(401, "authentication failed: a user and a password are required");
         }
-        return new Caller(who.withoutAddress(), ZnodePages.refusal(config, who.withoutAddress()));
+        return new Caller(who.withoutAddress(), Admission.refusal(config, query));
     }
 
     private Map<String, @Nullable Object> search(Query query, Caller caller) throws Refusal {
@@ -130,7 +130,7 @@ public final class SessionsPage {
 
     private Map<String, @Nullable Object> owners(String path, int limit, Caller caller) throws Refusal {
         if (caller.pathRefusal() != null) {
-            throw new Refusal(403, caller.pathRefusal());
+            throw new Refusal(caller.pathRefusal().status(), caller.pathRefusal().message());
         }
         served(facts.ask(self -> self.isServing() ? Boolean.TRUE : null));
         Ephemerals.Owners owners = served(Ephemerals.at(facts, path, limit, caller.identities()));

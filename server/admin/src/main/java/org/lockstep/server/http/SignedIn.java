@@ -22,7 +22,7 @@ record SignedIn(Identities identities) {
      */
     static SignedIn of(Query query, ServerConfig config) {
         List<Id> ids = new ArrayList<>();
-        ids.add(new Id("ip", query.from().getHostAddress()));
+        ids.add(new Id("ip", query.from().address().getHostAddress()));
         if (query.authorization() != null) {
             byte[] proof = proof(query.authorization());
             if (proof == null || proof.length > PROOF_BYTES_MAX || !config.digestAuthEnabled()) {
@@ -35,6 +35,12 @@ record SignedIn(Identities identities) {
             ids.add(new Id(DigestAuth.SCHEME, digest));
         }
         return new SignedIn(new Identities(ids));
+    }
+
+    /** What the user and password of {@code query} prove; nothing if the header cannot be taken. */
+    static Identities identitiesOf(Query query, ServerConfig config) {
+        SignedIn who = of(query, config);
+        return who == null ? Identities.NONE : who.withoutAddress();
     }
 
     /** The {@code user:password} that {@code query} comes with; null when there is none. */

@@ -62,9 +62,6 @@ final class SnapshotCommand implements Command.Work {
         if (access == null || access.view() == null) {
             return null;
         }
-        if (access.refusal() != null) {
-            return Map.of("error", BackupAccess.denied(access.refusal()));
-        }
         String ensemble = access.view().ensembleId().toString();
         if (!query.parameters().getOrDefault("ensemble", ensemble).equals(ensemble)) {
             return failed(410, "this server belongs to another ensemble than the backup");

@@ -7,13 +7,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
-import org.lockstep.server.config.AdminConfig;
 import org.lockstep.server.config.ServerConfig;
-import org.lockstep.server.config.TlsConfig.ClientAuth;
-import org.lockstep.state.acl.DigestAuth;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.ErrorCode;
@@ -59,9 +55,9 @@ final class ZnodePages {
             reader = who.withoutAddress();
         }
         Identities identities = reader;
-        String refusal = refusal(config, identities);
+        CommandPages.Failure refusal = Admission.refusal(config, query);
         if (refusal != null) {
-            return Answer.json(403, Map.of("error", refusal));
+            return Answer.error(refusal.status(), refusal.message());
         }
         return query.path().equals(URL) ? znode(query, identities) : HistoryPage.answer(facts, query, identities);
     }
@@ -89,24 +85,6 @@ final class ZnodePages {
 
     private static Answer notServing() {
         return Answer.json(503, Map.of("error", CommandPages.NOT_SERVING));
-    }
-
-    /** Why {@code reader} gets nothing: where clients must have proven something, so must who comes this way. Null if he has. */
-    static String refusal(ServerConfig config, Identities reader) {
-        if (reader.ids().contains(DigestAuth.SUPER)) {
-            return null; // a backup would give this user everything anyway
-        }
-        Set<String> required = config.requiredAuthSchemes();
-        if (!required.isEmpty() && reader.ids().stream().noneMatch(id -> required.contains(id.scheme()))) {
-            return "this server requires clients to authenticate with "
-                    + String.join(" or ", required) + (required.contains(DigestAuth.SCHEME) ? ": sign in"
-                    : ", which this page does not support: sign in as the super user, or use bin/zkCli.sh");
-        }
-        boolean needsCertificate = config.clientPort() == ServerConfig.NO_PORT && config.tls().clientAuth() == ClientAuth.NEED;
-        AdminConfig admin = config.admin();
-        boolean hasCertificate = admin.tls() != null && admin.tls().clientAuth() == ClientAuth.NEED && !admin.takesPlainText();
-        return needsCertificate && !hasCertificate ? "this server requires client certificates, but the admin server does not ask "
-                + "for one: sign in as the super user, or set admin.forceHttps=true and admin.needClientAuth=true" : null;
     }
 
     /** Answers to the four questions about a node, each read on the main event loop and taken apart elsewhere. */

@@ -3,7 +3,6 @@ package org.lockstep.server.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import java.net.InetAddress;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +23,6 @@ class SignedInTest {
 
     private static String userAndPassword(String header) {
         return SignedIn.userAndPassword(
-                new Query("GET", "/", Map.of(), header, InetAddress.getLoopbackAddress(), null));
+                new Query("GET", "/", Map.of(), header, null, null));
     }
 }

@@ -151,7 +151,7 @@ final class ConfigReader {
         source.keep(Setting.AUTH_PROVIDERS, KeyCatalogue.authProviders(source));
         source.keep(Setting.AUTH_PROVIDER_PATH, source.attempt(this::authProviderPath, List.of()));
         readLists();
-        for (Setting setting : List.of(Setting.ADMIN_ADDRESS, Setting.ADMIN_COMMAND_URL, Setting.METRICS_ADDRESS)) {
+        for (Setting setting : List.of(Setting.ADMIN_COMMAND_URL, Setting.METRICS_ADDRESS)) {
             source.value(setting, setting.form, setting.absent);
         }
         readRest();

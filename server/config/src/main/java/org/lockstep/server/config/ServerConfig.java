@@ -674,7 +674,8 @@ public final class ServerConfig {
     /** Where this server may be looked at over HTTP. */
     public AdminConfig admin() {
         return new AdminConfig((Boolean) values.get(Setting.ADMIN_ENABLED), TlsReader.forAdmin(values), !(Boolean) values.get(Setting.ADMIN_FORCE_HTTPS),
-            text(Setting.ADMIN_ADDRESS), (Integer) values.get(Setting.ADMIN_PORT), text(Setting.ADMIN_COMMAND_URL),
+            AdminConfig.addresses((String) values.get(Setting.ADMIN_ADDRESS), bindAddress(), secureBindAddress()),
+            (Boolean) values.get(Setting.ADMIN_OPEN), (Integer) values.get(Setting.ADMIN_PORT), text(Setting.ADMIN_COMMAND_URL),
             (Integer) values.get(Setting.ADMIN_IDLE_TIMEOUT), text(Setting.METRICS_PROVIDER).equals(AdminConfig.PROMETHEUS),
             text(Setting.METRICS_ADDRESS), (Integer) values.get(Setting.METRICS_PORT),
             (Boolean) values.get(Setting.METRICS_OF_JVM), TlsReader.forMetrics(values));

@@ -41,7 +41,9 @@ final class PortCheck {
             check.look(QUORUM_PORT, new InetSocketAddress(peers.getHostString(), peers.getPort()));
         }
         AdminConfig admin = config.admin();
-        check.look("admin.serverPort", admin.enabled() ? new InetSocketAddress(admin.address(), admin.port()) : null);
+        if (admin.enabled()) {
+            admin.addresses().forEach(host -> check.look("admin.serverPort", new InetSocketAddress(host, admin.port())));
+        }
         check.look("metricsProvider.httpPort",
                 admin.metricsEnabled() ? new InetSocketAddress(admin.metricsAddress(), admin.metricsPort()) : null);
         check.look("metricsProvider.httpsPort",

@@ -42,14 +42,19 @@ public record AdminResponse(String json, Fields fields) {
             Connector connector, URI url, @Nullable String credentials, String list, String subject)
             throws IOException {
         HttpURLConnection connection = connector.request(url, CONNECT_TIMEOUT_MILLIS, READ_TIMEOUT_MILLIS);
-        if (credentials != null) {
-            connection.setRequestProperty(
-                    "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
-        }
+        authenticate(connection, credentials);
         try {
             return read(connection, credentials, list, subject);
         } finally {
             connection.disconnect();
+        }
+    }
+
+    /** Adds {@code USER:PASSWORD} to a request, unless that is null. */
+    public static void authenticate(HttpURLConnection connection, @Nullable String credentials) {
+        if (credentials != null) {
+            connection.setRequestProperty(
+                    "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
         }
     }
 

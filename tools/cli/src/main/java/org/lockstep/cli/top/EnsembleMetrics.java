@@ -6,6 +6,8 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.cli.connect.AdminResponse;
 import org.lockstep.cli.connect.Connector;
 import org.lockstep.server.http.Json;
 
@@ -16,9 +18,10 @@ public final class EnsembleMetrics {
 
     private EnsembleMetrics() {}
 
-    /** Returns the parsed JSON object. */
-    public static Map<?, ?> fetch(Connector connector, URI url) throws IOException {
+    /** Returns the parsed JSON object. {@code user} is {@code USER:PASSWORD}, or null. */
+    public static Map<?, ?> fetch(Connector connector, URI url, @Nullable String user) throws IOException {
         HttpURLConnection connection = connector.request(url, TIMEOUT_MILLIS, TIMEOUT_MILLIS);
+        AdminResponse.authenticate(connection, user);
         if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
             throw new IOException(
                     "HTTP status " + connection.getResponseCode() + " " + connection.getResponseMessage());

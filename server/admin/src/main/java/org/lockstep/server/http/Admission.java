@@ -1,0 +1,65 @@
+package org.lockstep.server.http;
+
+import io.netty.util.NetUtil;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.server.config.AdminConfig;
+import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.config.TlsConfig.ClientAuth;
+import org.lockstep.server.http.CommandPages.Failure;
+import org.lockstep.state.acl.DigestAuth;
+import org.lockstep.state.acl.Identities;
+
+/**
+ * Keeps the admin port from being a way around the client port. Only an admitted caller gets znodes, their names,
+ * backups, the configuration or an action, and ACLs then apply to it as to a client.
+ *
+ * <p>The server cannot know whether a firewall keeps another host from the client port, so that host needs a credential
+ * which the server can check. Any other {@code digest} user is none: every password is accepted for it.
+ */
+@NullMarked
+final class Admission {
+    private Admission() {}
+
+    /** Why the caller is not admitted, or null. One whose password is malformed counts as anonymous. */
+    static @Nullable Failure refusal(ServerConfig config, Query query) {
+        return refusal(config, query.from(), SignedIn.identitiesOf(query, config));
+    }
+
+    static @Nullable Failure refusal(ServerConfig config, Origin origin, Identities caller) {
+        if (caller.ids().contains(DigestAuth.SUPER)) {
+            return null;
+        }
+        if (!origin.isOwnHost() && !config.admin().openToOtherHosts() && !origin.hasCertificate()) {
+            return new Failure(
+                    403,
+                    "a caller on another host needs the super user's password or a client certificate: sign in as"
+                            + " the super user, or ask on the server's own host; see docs/reference/security.md");
+        }
+        Set<String> required = config.requiredAuthSchemes();
+        if (!required.isEmpty() && caller.ids().stream().noneMatch(id -> required.contains(id.scheme()))) {
+            String remedy = required.contains(DigestAuth.SCHEME)
+                    ? ": sign in"
+                    : ", which the admin server does not support: sign in as the super user, or use bin/zkCli.sh";
+            return new Failure(
+                    403, "this server requires clients to authenticate with " + String.join(" or ", required) + remedy);
+        }
+        boolean needsCertificate =
+                config.clientPort() == ServerConfig.NO_PORT && config.tls().clientAuth() == ClientAuth.NEED;
+        return needsCertificate && !origin.hasCertificate()
+                ? new Failure(
+                        403,
+                        "this server requires client certificates: present one over HTTPS, or sign in as the super"
+                                + " user; see docs/reference/security.md")
+                : null;
+    }
+
+    /** Whether those who get past the admin port's TLS handshake are admitted on this host without a password. */
+    static boolean admitsAnonymousCallers(ServerConfig config) {
+        AdminConfig admin = config.admin();
+        boolean hasCertificate =
+                admin.tls() != null && admin.tls().clientAuth() == ClientAuth.NEED && !admin.takesPlainText();
+        return refusal(config, new Origin(NetUtil.LOCALHOST4, true, hasCertificate), Identities.NONE) == null;
+    }
+}

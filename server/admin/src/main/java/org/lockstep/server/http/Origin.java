@@ -1,0 +1,40 @@
+package org.lockstep.server.http;
+
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Where an HTTP request comes from, and how.
+ *
+ * @param isOwnHost whether the caller runs on the server's host
+ * @param hasCertificate whether it has presented a certificate that the port trusts
+ */
+@NullMarked
+record Origin(InetAddress address, boolean isOwnHost, boolean hasCertificate) {
+    /**
+     * A proxy on this host speaks for others. An HTTP proxy says so in a header, and a service mesh's sidecar connects
+     * from a loopback address of its own, such as 127.0.0.6.
+     */
+    static Origin of(Channel channel, HttpHeaders headers) {
+        InetAddress from = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        InetAddress to = ((InetSocketAddress) channel.localAddress()).getAddress();
+        boolean isForwarded = headers.contains("Forwarded") || headers.contains("X-Forwarded-For");
+        boolean isOwnHost = !isForwarded && (from.equals(to) || from.equals(NetUtil.LOCALHOST4));
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        return new Origin(from, isOwnHost, tls != null && hasCertificate(tls));
+    }
+
+    private static boolean hasCertificate(SslHandler tls) {
+        try {
+            return tls.engine().getSession().getPeerCertificates().length > 0;
+        } catch (SSLPeerUnverifiedException none) {
+            return false;
+        }
+    }
+}
