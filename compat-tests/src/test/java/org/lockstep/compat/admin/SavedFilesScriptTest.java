@@ -122,10 +122,18 @@ class SavedFilesScriptTest {
 
     @Tag("release")
     @Test
-    void theAdminServerMasksThePasswordsOfAUtf16File() throws Exception {
+    void theAdminServerShowsNoPasswordOfTheFile() throws Exception {
         int port = FreePorts.next();
         int adminPort = FreePorts.next();
-        String zooCfg = "ssl.keyStore.password=hunter2\ndataDir=" + directory.resolve("data") + "\nclientPort=" + port
+        String zooCfg = """
+                # The old password was hunter2
+                ssl.keyStore.password=first\\
+                    hunter2
+                ssl.trustStore.password=
+                hunter2
+                tickTime=2500 # hunter2
+                DigestAuthenticationProvider.superDigest=super:hunter2
+                """ + "dataDir=" + directory.resolve("data") + "\nclientPort=" + port
                 + "\nclientPortAddress=127.0.0.1\nadmin.serverAddress=127.0.0.1\nadmin.serverPort=" + adminPort + "\n";
         Path file = Files.write(directory.resolve("utf16.cfg"), zooCfg.getBytes("UTF-16"));
         try (ServerProcess server =
@@ -133,8 +141,11 @@ class SavedFilesScriptTest {
             AdminHttp.awaitListening(server.start(), adminPort);
             String shown =
                     AdminHttp.get(adminPort, "/commands/initial_configuration").body();
-            assertTrue(shown.contains("ssl.keyStore.password=***"), shown);
             assertFalse(shown.contains("hunter2"), shown);
+            assertTrue(shown.contains("tickTime=2500") && shown.contains("superDigest=(not shown)"), shown);
+            String properties =
+                    AdminHttp.get(adminPort, "/commands/system_properties").body();
+            assertTrue(properties.contains("java.version") && !properties.contains("hunter2"), properties);
         }
     }
 

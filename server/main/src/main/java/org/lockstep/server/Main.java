@@ -89,7 +89,7 @@ public final class Main {
             ShutdownHook hook = new ShutdownHook(config.dataDir(), LOGGING);
             hook.install();
             Surfaces surfaces = new Surfaces();
-            CompletableFuture<OptionalInt> shown = surfaces.openLater(config, arguments,
+            CompletableFuture<OptionalInt> shown = surfaces.openLater(config,
                     takeover == null ? () -> { } : takeover::awaitAdminPorts);
             LockstepServer server = takeover == null ? LockstepServer.startCold(config, halt) : takeover.start(halt);
             Predecessor predecessor = new Predecessor(config.dataDir(), handingOver(server));

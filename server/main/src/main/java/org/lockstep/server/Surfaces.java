@@ -1,7 +1,5 @@
 package org.lockstep.server;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +16,6 @@ import org.lockstep.server.http.AdminServer;
 import org.lockstep.server.jmx.JmxRegistry;
 import org.lockstep.server.tls.ServerTls;
 import org.lockstep.server.warmup.WarmUp;
-import org.lockstep.wire.TextFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,34 +40,24 @@ final class Surfaces implements Facts {
     }
 
     /**
-     * @param arguments the process's: the first may be the path of zoo.cfg
      * @param awaitPorts returns when no earlier process has the ports any more
      * @return the admin server's port, when the ports are open or have turned out to be unusable
      */
-    CompletableFuture<OptionalInt> openLater(ServerConfig config, String[] arguments, Runnable awaitPorts) {
-        return CompletableFuture.supplyAsync(() -> open(config, arguments, awaitPorts), task -> {
+    CompletableFuture<OptionalInt> openLater(ServerConfig config, Runnable awaitPorts) {
+        return CompletableFuture.supplyAsync(() -> open(config, awaitPorts), task -> {
             Thread opening = new Thread(task, "lockstep-surfaces");
             opening.setDaemon(true);
             opening.start();
         });
     }
 
-    private OptionalInt open(ServerConfig config, String[] arguments, Runnable awaitPorts) {
+    private OptionalInt open(ServerConfig config, Runnable awaitPorts) {
         try {
             awaitPorts.run();
-            return AdminServer.open(config.admin(), this, arguments.length == 1 ? read(Path.of(arguments[0]))
-                    : String.join(" ", arguments));
+            return AdminServer.open(config.admin(), this, config.givenText());
         } catch (RuntimeException e) {
             LOG.warn("The admin server cannot start", e);
             return OptionalInt.empty();
-        }
-    }
-
-    private static String read(Path file) {
-        try {
-            return TextFiles.read(file);
-        } catch (IOException e) {
-            return "";
         }
     }
 

@@ -86,7 +86,7 @@ public final class EventReport {
     static Map<String, Object> describe(Event event, int serverId, long startMillis) {
         EventTag tag = event.tag();
         Map<String, Object> fields = new LinkedHashMap<>();
-        Setting hidden = privateSettingIn(event);
+        String hidden = privateSubjectOf(event);
         // A key can contain the value too.
         String key = hidden == null ? tag.key() : tag.kind() + " " + tag.key().hashCode();
         fields.put("id", tag.key().isEmpty() ? serverId + "-" + startMillis + "-" + event.number() : key);
@@ -98,20 +98,24 @@ public final class EventReport {
                 "text",
                 hidden == null
                         ? event.text()
-                        : "See the log for a change of " + hidden.key() + ", whose value is not public");
+                        : "See the log for a change of " + hidden + ", whose value is not public");
         if (tag.pauseMillis() > 0) {
             fields.put("pause_ms", tag.pauseMillis());
         }
         return fields;
     }
 
-    private static @Nullable Setting privateSettingIn(Event event) {
+    private static @Nullable String privateSubjectOf(Event event) {
         if (!event.tag().kind().equals(EventTag.SETTINGS.kind())) {
             return null;
         }
         String text = event.text().toLowerCase(Locale.ROOT);
+        if (text.contains("unknown key")) {
+            return "an unknown key"; // which may be the second half of a password
+        }
         return PRIVATE_SETTINGS.stream()
-                .filter(setting -> text.contains(setting.key().toLowerCase(Locale.ROOT)))
+                .map(Setting::key)
+                .filter(key -> text.contains(key.toLowerCase(Locale.ROOT)))
                 .findFirst()
                 .orElse(null);
     }

@@ -36,7 +36,7 @@ public final class AdminServer {
      * Opens what {@code config} asks for, as long as the process lives.
      *
      * @param facts where the server is asked
-     * @param initialConfiguration the text of zoo.cfg
+     * @param initialConfiguration the settings at the start, without secrets
      * @return the port of the admin server; empty if that is disabled or could not be opened
      */
     public static OptionalInt open(AdminConfig config, Facts facts, String initialConfiguration) {

@@ -32,9 +32,9 @@ final class ServerCommands {
 
     private final String initialConfiguration;
 
-    /** @param initialConfiguration the text of zoo.cfg */
+    /** @param initialConfiguration the settings at the start, without secrets */
     ServerCommands(String initialConfiguration) {
-        this.initialConfiguration = Secrets.masked(initialConfiguration);
+        this.initialConfiguration = initialConfiguration;
     }
 
     List<Command> all(Supplier<Map<Integer, Long>> freeBytesOfOthers) {
@@ -124,10 +124,12 @@ final class ServerCommands {
         }
     }
 
+    /** An unknown key of zoo.cfg becomes a property, and may be the second half of a password. */
     private static Map<String, Object> properties() {
         Map<String, Object> data = new TreeMap<>();
         System.getProperties().stringPropertyNames().forEach(name -> data.put(name, Secrets.isSecret(name) ? Secrets.MASK
                 : System.getProperty(name)));
+        data.keySet().removeAll(ServerConfig.exportedProperties());
         return data;
     }
 

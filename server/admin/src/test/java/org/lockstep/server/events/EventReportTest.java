@@ -24,6 +24,12 @@ class EventReportTest {
     }
 
     @Test
+    void anUnknownKeyIsNotShown() {
+        String text = "zoo.cfg: line 3: unknown key hunter2 (kept as system property zookeeper.hunter2)";
+        assertFalse(describe(EventTag.SETTINGS, text).toString().contains("hunter2"));
+    }
+
+    @Test
     void otherSettingsShowTheirValues() {
         String text = "maxClientCnxns is now 9, was 60";
         assertEquals(text, describe(EventTag.SETTINGS, text).get("text"));

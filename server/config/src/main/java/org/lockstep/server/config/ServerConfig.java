@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.lockstep.ensemble.core.LagOptions;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.config.ThrottleConfig;
@@ -116,6 +117,19 @@ public final class ServerConfig {
             return list.stream().map(Object::toString).collect(Collectors.joining(","));
         }
         return value == null ? "" : value.toString();
+    }
+
+    /** The given settings as parsed, one a line. The file's comments and unknown keys may hold passwords, and are left out. */
+    public String givenText() {
+        Stream<String> settings = given.stream().filter(setting -> setting != Setting.SERVERS)
+            .map(setting -> setting.key + "=" + text(setting));
+        Stream<String> servers = ensemble.servers().stream().filter(server -> !server.addresses().isEmpty()).map(EnsembleServer::line);
+        return Stream.concat(settings, servers).collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    /** The names of the system properties that {@link #load} has made of lines of zoo.cfg. */
+    public static synchronized Set<String> exportedProperties() {
+        return Set.copyOf(COVERED.keySet());
     }
 
     /** The settings that the operator has given, in the order of the table. */
