@@ -41,7 +41,9 @@ import picocli.CommandLine.Option;
             "2:Invalid arguments.",
             "17:The backup is damaged or could not be written."
         },
-        footer = {"If ACLs protect any znode, give the super user's password. See docs/tasks/back-up.md.", Tool.TLS_HELP
+        footer = {
+            "Give the super user's password, which is optional only on the server's own host. See docs/tasks/back-up.md.",
+            Tool.TLS_HELP
         })
 final class BackupCommand extends Tool {
     private static final int REFUSED = 1;
@@ -117,6 +119,11 @@ final class BackupCommand extends Tool {
                         new SnapshotSource(admin.toString(), admin, currentUser, Duration.ofSeconds(timeoutSeconds)))
                 .toList();
         try {
+            if (follow && passwordFile == null) { // a file can be corrected while the backup waits
+                for (SnapshotSource each : servers) {
+                    each.requireRightToFollow();
+                }
+            }
             if (rotate != null && keep != null) {
                 runRotation(new RotatingBackup(servers, rate * MEGABYTE, period(rotate), keep, err()::println));
                 return 0;

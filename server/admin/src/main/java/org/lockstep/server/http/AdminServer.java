@@ -76,7 +76,8 @@ public final class AdminServer {
         PeerQueries peers = new PeerQueries(facts);
         EventsPage events = new EventsPage(facts, peers);
         SessionsPage sessions = new SessionsPage(facts, peers, events);
-        List<Command> commands = new ArrayList<>(new ServerCommands(initialConfiguration).all(members::freeBytesOfOthers));
+        BackupToken token = new BackupToken(facts);
+        List<Command> commands = new ArrayList<>(new ServerCommands(initialConfiguration).all(members::freeBytesOfOthers, token));
         commands.addAll(ClientCommands.ALL);
         commands.addAll(EnsembleCommands.ALL);
         commands.add(new Command(List.of("ensemble"), Command.Need.NOTHING, (asked, query) -> members.all(query, true)));
@@ -84,7 +85,7 @@ public final class AdminServer {
             return open("admin.serverPort", config.addresses(), config.port(), config.idleTimeoutMillis(),
                     config.tls() == null ? null
                             : new AdminTls(config, AdminConfig::tls, config.takesPlainText(), facts, timeline.thread()),
-                    first(new CommandPages(facts, config.commandUrl(), commands)::answer, new HealthPages(facts)::answer,
+                    first(new CommandPages(facts, config.commandUrl(), commands)::answer, new HealthPages(facts)::answer, token::answer,
                             new ZnodePages(facts)::answer, events::answer, sessions::answer, new Page(facts, timeline, members)::answer));
         } catch (ConfigException e) {
             LOG.warn("The admin server is not started: {}", e.getMessage());

@@ -56,8 +56,8 @@ final class CommandPages {
         Failure refusal = switch (command.needs()) {
             case NOTHING, SERVING -> null;
             case ADMISSION -> admission(query);
-            case ADMINISTRATOR -> refusal(query, "the ADMIN permission", Perms.ADMIN);
-            case ALL_PERMISSIONS -> refusal(query, "all permissions", Perms.READ, Perms.WRITE, Perms.CREATE, Perms.DELETE, Perms.ADMIN);
+            case ADMINISTRATOR -> requireAdministrator(facts, query);
+            case ALL_PERMISSIONS -> refusal(facts, query, "all permissions", Perms.READ, Perms.WRITE, Perms.CREATE, Perms.DELETE, Perms.ADMIN);
         };
         if (refusal != null) {
             return failed(refusal.status(), command.name(), refusal.message());
@@ -84,8 +84,13 @@ final class CommandPages {
         return config == null ? new Failure(200, NOT_SERVING) : Admission.refusal(config, query);
     }
 
+    /** Why the caller lacks {@link Command.Need#ADMINISTRATOR}, or null. */
+    static Failure requireAdministrator(Facts facts, Query query) {
+        return refusal(facts, query, "the ADMIN permission", Perms.ADMIN);
+    }
+
     /** Why who asks may not administer; null when he may. Clients take 401 and 403 for final, so only a server that answers says them. */
-    private Failure refusal(Query query, String required, int... permissions) {
+    private static Failure refusal(Facts facts, Query query, String required, int... permissions) {
         if (query.authorization() == null) {
             return new Failure(401, "Auth info is missing for the command");
         }

@@ -37,7 +37,7 @@ final class ServerCommands {
         this.initialConfiguration = initialConfiguration;
     }
 
-    List<Command> all(Supplier<Map<Integer, Long>> freeBytesOfOthers) {
+    List<Command> all(Supplier<Map<Integer, Long>> freeBytesOfOthers, BackupToken token) {
         RestoreCommand restore = new RestoreCommand(freeBytesOfOthers);
         return List.of(
                 command(SERVING, (facts, query) -> Map.of(), "ruok"),
@@ -60,7 +60,7 @@ final class ServerCommands {
                     server.stats().reset();
                     return Map.of();
                 }), "stat_reset", "srst"),
-                command(ADMINISTRATOR, new SnapshotCommand(restore::isRunning), "snapshot", "snap"),
+                command(SERVING, new SnapshotCommand(restore::isRunning, token), "snapshot", "snap"),
                 command(ADMINISTRATOR, restore, "restore", "rest"));
     }
 

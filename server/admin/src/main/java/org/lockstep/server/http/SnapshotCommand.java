@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * ZooKeeper's command {@code snapshot}: the whole state, with everything that this server had applied when it was asked. One at a time, as
  * the state's file grows meanwhile. For continuous backups it comes in the server's own form ({@code form=state}), and {@code after=}
- * gives what follows. A caller gets only what it could read as a client, unless its {@link BackupAccess} is unrestricted.
+ * gives what follows. Those contain every later write and its sender's password hash, so they need an unrestricted {@link BackupAccess} or
+ * the {@link BackupToken}. Other callers get a snapshot if they could read all of it as a client.
  */
 final class SnapshotCommand implements Command.Work {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCommand.class);
@@ -35,16 +36,23 @@ final class SnapshotCommand implements Command.Work {
     private static final long PAUSE_MILLIS = 10;
 
     private final AtomicBoolean busy = new AtomicBoolean();
-    private final ReadableRanges readable = new ReadableRanges();
+    private final BackupToken token;
     private final BooleanSupplier isRestoring;
 
     /** @param isRestoring whether a restore occupies the thread that sends snapshots */
-    SnapshotCommand(BooleanSupplier isRestoring) {
+    SnapshotCommand(BooleanSupplier isRestoring, BackupToken token) {
+        this.token = token;
         this.isRestoring = isRestoring;
     }
 
     @Override
     public Map<String, Object> answer(Facts facts, Query query) {
+        boolean isContinuous = query.parameters().containsKey("after") || "state".equals(query.parameters().get("form"));
+        boolean hasToken = isContinuous && token.isPresentedBy(query);
+        CommandPages.Failure refusal = hasToken ? null : CommandPages.requireAdministrator(facts, query);
+        if (refusal != null) {
+            return Map.of("error", refusal);
+        }
         Boolean enabled = facts.ask(server -> server.config().snapshotsEnabled());
         if (enabled == null) {
             return null;
@@ -62,6 +70,9 @@ final class SnapshotCommand implements Command.Work {
         if (access == null || access.view() == null) {
             return null;
         }
+        if (isContinuous && !hasToken && !access.unrestricted()) {
+            return Map.of("error", BackupAccess.denied("a continuous backup would contain every later write, whatever its ACL"));
+        }
         String ensemble = access.view().ensembleId().toString();
         if (!query.parameters().getOrDefault("ensemble", ensemble).equals(ensemble)) {
             return failed(410, "this server belongs to another ensemble than the backup");
@@ -74,10 +85,9 @@ final class SnapshotCommand implements Command.Work {
             return checkpoint(facts);
         }
         if (after == null) {
-            return alone(() -> "state".equals(query.parameters().get("form")) ? takeState(facts, access, reader) : takeSnapshot(facts, access));
+            return alone(() -> isContinuous ? takeState(facts, access, reader) : takeSnapshot(facts, access));
         }
-        Map<String, Object> part = new OrderPart(facts, access, readable, reader).answer(after, query.parameters().containsKey("hold"));
-        return part != null ? part : alone(() -> checkTree(facts, access, reader));
+        return new OrderPart(facts, access, reader).answer(after, query.parameters().containsKey("hold"));
     }
 
     /** ZooKeeper writes a snapshot file on the server for this. Here the checkpoint is what a restart begins with. */
@@ -120,60 +130,40 @@ final class SnapshotCommand implements Command.Work {
     }
 
     /** Takes a copy of a state that has a transaction, or returns null. */
-    private interface Taker {
-        OutgoingCopy take(BackupSource source, long zxid);
+    private interface Taker<T extends OutgoingCopy> {
+        T take(BackupSource source, long zxid);
     }
 
     private Download takeSnapshot(Facts facts, BackupAccess access) {
-        OutgoingCopy copy = take(facts, (source, zxid) -> LiveSnapshot.of(source.state(), zxid));
+        LiveSnapshot copy = take(facts, (source, zxid) -> LiveSnapshot.of(source.state(), zxid));
         return copy == null ? null : new CheckedDownload(copy, () -> Reply.of(check(copy, access)), () -> busy.set(false));
     }
 
     /** Reads the same checkpoint that is sent, so ACLs that change meanwhile do not matter. Null if the caller may have it. */
-    private static CommandPages.Failure check(OutgoingCopy copy, BackupAccess access) {
-        String closed = copy.firstUnreadable(access.unrestricted() ? null : new ReadAccess(access.identities()));
+    private static CommandPages.Failure check(LiveSnapshot copy, BackupAccess access) {
+        String closed = access.unrestricted() ? null : copy.firstUnreadable(new ReadAccess(access.identities()));
         return closed == null ? null : BackupAccess.denied("a backup would contain the znode " + closed
                 + ", whose data or ACL the caller may not read");
     }
 
     /** The log keeps what follows the state as long as that is sent, and a while longer. */
     private Download takeState(Facts facts, BackupAccess access, String reader) {
-        return withState(facts, access, reader, null);
-    }
-
-    /** Starts the readable range of a backup that has its state from elsewhere. The backup then repeats its request. */
-    private Download checkTree(Facts facts, BackupAccess access, String reader) {
-        return withState(facts, access, reader, new CommandPages.Failure(409, "the ACLs have been checked: repeat the request"));
-    }
-
-    /** @param instead the response if the caller may read the state; null to send the state */
-    private Download withState(Facts facts, BackupAccess access, String reader, CommandPages.Failure instead) {
         StateOptions options = facts.ask(server -> server.backupSource().replica().state().options());
         Hold log = new Hold(facts);
         boolean isHeld = log.take(server -> server.backupSource().replica().copies()
                 .hold(Positions.ofMark(server.backupSource().state().mark())));
         LiveState copy = options == null || !isHeld ? null
-                : (LiveState) take(facts, (source, zxid) -> LiveState.of(source.state(), zxid, options, newestView(facts, access),
+                : take(facts, (source, zxid) -> LiveState.of(source.state(), zxid, options, newestView(facts, access),
                         source.replica().clock()::timeMillis));
         if (copy == null) {
             log.release();
             return null;
         }
-        AtomicBoolean allowed = new AtomicBoolean();
-        return new CheckedDownload(copy, () -> {
-            CommandPages.Failure denied = check(copy, access);
-            allowed.set(denied == null);
-            if (!access.unrestricted()) {
-                readable.put(access, reader, denied == null ? new ReadableRanges.Range(copy.position(), copy.position()) : null);
-            }
-            return Reply.of(denied == null ? instead : denied);
-        }, () -> {
-            if (allowed.get()) {
-                facts.ask(server -> {
-                    server.backupSource().replica().copies().keep(copy.position(), reader);
-                    return null;
-                });
-            }
+        return new CheckedDownload(copy, () -> null, () -> {
+            facts.ask(server -> {
+                server.backupSource().replica().copies().keep(copy.position(), reader);
+                return null;
+            });
             log.release();
             busy.set(false);
         });
@@ -185,12 +175,12 @@ final class SnapshotCommand implements Command.Work {
     }
 
     /** Null when the state on the disk does not come to where the server stands now. */
-    private static OutgoingCopy take(Facts facts, Taker taker) {
+    private static <T extends OutgoingCopy> T take(Facts facts, Taker<T> taker) {
         BackupSource source = facts.ask(ServerFacts::backupSource);
         Long zxid = facts.ask(ServerFacts::lastZxid);
         long begunNanos = System.nanoTime();
         while (source != null && zxid != null && System.nanoTime() - begunNanos < PATIENCE_NANOS) {
-            OutgoingCopy copy = taker.take(source, zxid);
+            T copy = taker.take(source, zxid);
             if (copy != null) {
                 return copy;
             }

@@ -42,7 +42,7 @@ class UnansweredQuestionsTest {
             // nobody tells anything
         }
     };
-    private final CommandPages commands = new CommandPages(facts, "/commands", new ServerCommands("").all(Map::of));
+    private final CommandPages commands = new CommandPages(facts, "/commands", new ServerCommands("").all(Map::of, new BackupToken(facts)));
 
     private static Query get(String path, Map<String, String> parameters, String authorization) {
         return new Query("GET", path, parameters, authorization, new Origin(InetAddress.getLoopbackAddress(), true, false), null);

@@ -34,9 +34,9 @@ public final class LiveSnapshot implements OutgoingCopy {
         return null;
     }
 
-    @Override
+    /** The first znode that {@code reader} may not read, or null. Parents come first, so the reader could find that path by itself. */
     public String firstUnreadable(ReadAccess reader) {
-        return reader == null ? null : UnreadableZnode.firstIn(tree, reader);
+        return UnreadableZnode.firstIn(tree, reader);
     }
 
     @Override

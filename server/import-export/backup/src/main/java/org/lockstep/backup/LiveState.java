@@ -11,7 +11,6 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.state.StateOptions;
-import org.lockstep.state.acl.ReadAccess;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.common.StateSnapshot;
 import org.lockstep.zkfiles.StoredTree;
@@ -22,18 +21,15 @@ public final class LiveState implements OutgoingCopy {
     private static final int CHUNK_BYTES = 32 << 10;
     private static final int BUFFER_BYTES = 256 << 10;
 
-    private OutgoingState export;
-    private final StateSnapshot snapshot;
+    private final OutgoingState export;
     private final KeptState.Head head;
-    /** The same checkpoint as {@link #export}. */
-    private final StoredTree tree;
+    private final long lastZxid;
     private final ViewRecord decided;
 
-    private LiveState(OutgoingState export, KeptState.Head head, StateSnapshot snapshot, StoredTree tree, ViewRecord decided) {
-        this.snapshot = snapshot;
+    private LiveState(OutgoingState export, KeptState.Head head, long lastZxid, ViewRecord decided) {
         this.export = export;
         this.head = head;
-        this.tree = tree;
+        this.lastZxid = lastZxid;
         this.decided = decided;
     }
 
@@ -52,27 +48,14 @@ public final class LiveState implements OutgoingCopy {
             export = tree.lastZxid() < zxid ? null : state.export(CHUNK_BYTES, LiveSnapshot.GROWTH_BYTES_MAX);
             if (export != null && Arrays.equals(export.mark(), snapshot.mark())) { // else a checkpoint came in between
                 KeptState.Head head = new KeptState.Head(timeMillis.getAsLong(), Positions.ofMark(export.mark()), options);
-                copy = new LiveState(export, head, snapshot, tree, decided);
+                copy = new LiveState(export, head, tree.lastZxid(), decided);
             }
             return copy;
         } finally {
-            if (copy == null) {
-                snapshot.close();
-                if (export != null) {
-                    export.close();
-                }
+            snapshot.close();
+            if (copy == null && export != null) {
+                export.close();
             }
-        }
-    }
-
-    @Override
-    public String firstUnreadable(ReadAccess reader) {
-        try (tree) {
-            if (reader == null) {
-                return null;
-            }
-            export = new StateWithoutJournal(export, snapshot, CHUNK_BYTES);
-            return UnreadableZnode.firstIn(tree, reader);
         }
     }
 
@@ -88,7 +71,7 @@ public final class LiveState implements OutgoingCopy {
 
     @Override
     public Map<String, String> headers() {
-        return Map.of("last_zxid", "0x" + Long.toHexString(tree.lastZxid()), "ensemble_id", decided.ensembleId().toString(),
+        return Map.of("last_zxid", "0x" + Long.toHexString(lastZxid), "ensemble_id", decided.ensembleId().toString(),
                 "view", ViewIdentity.of(decided).text());
     }
 
@@ -101,7 +84,6 @@ public final class LiveState implements OutgoingCopy {
 
     @Override
     public void close() {
-        tree.close();
         export.close();
     }
 }

@@ -26,7 +26,6 @@ import org.lockstep.ensemble.core.ViewRecord;
 @NullMarked
 final class LogSources implements AutoCloseable {
     private static final long PAUSE_MILLIS = 1000;
-    /** A server checks its whole tree before it denies access. */
     private static final long PAUSE_AFTER_DENIAL_MILLIS = 10_000;
     /** Longer than a server waits for its own log, and shorter than it keeps the log for a silent backup. */
     private static final Duration SEGMENT_TIMEOUT = Duration.ofSeconds(30);
@@ -174,14 +173,7 @@ final class LogSources implements AutoCloseable {
     }
 
     private static InputStream ask(SnapshotSource server, String parameters) throws IOException, InterruptedException {
-        try {
-            return server.ask(parameters, SEGMENT_TIMEOUT).body();
-        } catch (RefusedException e) {
-            if (!e.asksToRepeat()) {
-                throw e;
-            }
-            return server.ask(parameters, SEGMENT_TIMEOUT).body();
-        }
+        return server.ask(parameters, SEGMENT_TIMEOUT).body();
     }
 
     private String parameters(Position after) {

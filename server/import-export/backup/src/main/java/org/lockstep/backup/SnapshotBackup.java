@@ -35,7 +35,7 @@ public final class SnapshotBackup implements AutoCloseable {
      */
     public static SnapshotBackup request(SnapshotSource server, long bytesPerSecond, Progress progress)
             throws IOException, InterruptedException {
-        return new SnapshotBackup(server.ask("streaming=true"), bytesPerSecond, progress);
+        return new SnapshotBackup(server.askForSnapshot(), bytesPerSecond, progress);
     }
 
     /** The file in which {@link #saveIn} stores a snapshot. */

@@ -10,6 +10,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -21,14 +24,19 @@ import javax.net.ssl.SSLContext;
 
 /** The admin server of a running server, which is asked for its state. */
 public final class SnapshotSource {
-    /** As long as / has the ACL that it begins with, anybody who says who he is may have a snapshot. */
-    private static final String ANYBODY = "backup:";
+    /** The user of a backup without a password. The server's token takes the place of that. */
+    public static final String ANYBODY = "backup:";
+    /** Where a server tells a caller on its host in which directory {@link #TOKEN_FILE} is. */
+    public static final String TOKEN_URL = "/backup-token";
+    public static final String TOKEN_FILE = "backup-token";
+    private static final int TOKEN_BYTES_MAX = 64;
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
     public static final int DEFAULT_TIMEOUT_SECONDS = 120;
     private static final int OK = 200;
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
-    private static final int CONFLICT = 409;
     private static final int GONE = 410;
+    private static final int UNAVAILABLE = 503;
     private static final int ERROR_BYTES_MAX = 16 << 10;
     private static final Pattern ERROR = Pattern.compile("\"error\"\\s*:\\s*\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
@@ -57,11 +65,6 @@ public final class SnapshotSource {
         /** Whether the server cannot continue this backup. */
         boolean isGone() {
             return status == GONE;
-        }
-
-        /** Whether the server has prepared itself, and wants the request again. */
-        boolean asksToRepeat() {
-            return status == CONFLICT;
         }
 
         boolean isDenied() {
@@ -142,7 +145,26 @@ public final class SnapshotSource {
         return configured.get();
     }
 
-    /** Asks for a snapshot with these parameters. */
+    /**
+     * Checks the rights for a continuous backup, without starting one. A server that cannot answer now passes.
+     *
+     * @throws RefusedException if the server denies them
+     */
+    public void requireRightToFollow() throws RefusedException, InterruptedException {
+        try {
+            ask("form=state&ensemble=none", CHECK_TIMEOUT).body().close(); // the server checks the rights first
+        } catch (IOException e) {
+            if (e instanceof RefusedException refused && refused.isDenied()) {
+                throw refused;
+            }
+        }
+    }
+
+    HttpResponse<InputStream> askForSnapshot() throws IOException, InterruptedException {
+        return send("streaming=true", timeout, credentials);
+    }
+
+    /** Asks for a part of a continuous backup. */
     HttpResponse<InputStream> ask(String parameters) throws IOException, InterruptedException {
         return ask(parameters, timeout);
     }
@@ -154,12 +176,35 @@ public final class SnapshotSource {
         try {
             return send(parameters, limit, tried);
         } catch (RefusedException e) {
-            String latest = e.isDenied() ? configured.get() : null;
+            if (!e.isDenied()) {
+                throw e;
+            }
+            String password = configured.get();
+            String latest = password == null ? readToken(limit) : password;
             if (latest == null || latest.equals(tried)) {
                 throw e;
             }
             credentials = latest;
             return send(parameters, limit, latest);
+        }
+    }
+
+    /** The credentials of the server's own user; null if this process runs on another host or as another user. */
+    private String readToken(Duration limit) throws IOException, InterruptedException {
+        String url = locator.url();
+        HttpResponse<InputStream> response = client(url)
+                .send(HttpRequest.newBuilder(URI.create(url + TOKEN_URL)).timeout(limit).build(), head -> new TimedBody(limit));
+        String text = text(response);
+        if (response.statusCode() == UNAVAILABLE) {
+            throw refusal(UNAVAILABLE, text, "");
+        }
+        if (response.statusCode() != OK) {
+            return null;
+        }
+        try (InputStream file = Files.newInputStream(Path.of(text, TOKEN_FILE))) {
+            return ANYBODY + new String(file.readNBytes(TOKEN_BYTES_MAX), StandardCharsets.UTF_8);
+        } catch (IOException | InvalidPathException unreadable) {
+            return null;
         }
     }
 
@@ -198,15 +243,21 @@ public final class SnapshotSource {
 
     private HttpResponse<InputStream> accepted(HttpResponse<InputStream> response, String user) throws IOException {
         if (response.statusCode() != OK || !"application/octet-stream".equals(response.headers().firstValue("Content-Type").orElse(""))) {
-            try (InputStream body = response.body()) {
-                String text = new String(body.readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8).strip();
-                Matcher error = ERROR.matcher(text);
-                String cause = response.statusCode() == FORBIDDEN ? ". Cause: " + Passwords.explainDenial(user) : "";
-                throw new RefusedException(response.statusCode(),
-                        server + " refused to send a snapshot: " + (error.find() ? error.group(1) : text) + cause);
-            }
+            String cause = response.statusCode() == FORBIDDEN ? ". Cause: " + Passwords.explainDenial(user) : "";
+            throw refusal(response.statusCode(), text(response), cause);
         }
         return response;
+    }
+
+    private static String text(HttpResponse<InputStream> response) throws IOException {
+        try (InputStream body = response.body()) {
+            return new String(body.readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8).strip();
+        }
+    }
+
+    private RefusedException refusal(int status, String body, String cause) {
+        Matcher error = ERROR.matcher(body);
+        return new RefusedException(status, server + " refused to send a snapshot: " + (error.find() ? error.group(1) : body) + cause);
     }
 
     @Override

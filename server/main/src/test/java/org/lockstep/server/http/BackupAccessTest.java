@@ -2,8 +2,10 @@ package org.lockstep.server.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
@@ -14,24 +16,27 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.backup.ContinuousBackup;
 import org.lockstep.backup.KeptOrder;
+import org.lockstep.backup.SnapshotSource;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.server.EmbeddedAdmin;
 import org.lockstep.server.ensemble.EmbeddedEnsemble;
 import org.lockstep.server.serving.TestClient;
-import org.lockstep.state.StateBase;
 import org.lockstep.state.acl.DigestAuth;
-import org.lockstep.store.common.ChunkReader;
-import org.lockstep.store.common.EntrySink;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.Id;
@@ -39,7 +44,7 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
 
-/** A snapshot, a state or a part of the log is sent only to a caller that could read all of it as a client. */
+/** A backup is sent only to a caller that may read all of it. */
 class BackupAccessTest {
     private static final String ANONYMOUS = "backup:";
     private static final String OWNER = "owner:password";
@@ -106,10 +111,6 @@ class BackupAccessTest {
                 new JuteWriter().writeString(path).writeAcls(List.of(acl)).writeInt(-1));
     }
 
-    private void delete(String path) throws IOException {
-        write(OpCode.DELETE, new JuteWriter().writeString(path).writeInt(-1));
-    }
-
     private static void assertDenied(HttpResponse<String> response) {
         assertEquals(403, response.statusCode(), response.body());
         assertTrue(response.body().contains("admin.snapshot.ignoreAcls=true"), response.body());
@@ -119,14 +120,12 @@ class BackupAccessTest {
 
     private void assertAllowedOnly(String... users) throws Exception {
         for (String user : List.of(ANONYMOUS, OWNER, SUPER)) {
-            for (String form : List.of("streaming=true", "form=state")) {
-                HttpResponse<String> response = get(user, form);
-                if (Arrays.asList(users).contains(user)) {
-                    assertTrue(response.body().contains(SECRET), user + " " + form + ": " + response);
-                    assertFalse(response.body().contains(new String(client.password, ISO_8859_1)));
-                } else {
-                    assertDenied(response);
-                }
+            HttpResponse<String> response = get(user, "streaming=true");
+            if (Arrays.asList(users).contains(user)) {
+                assertTrue(response.body().contains(SECRET), user + ": " + response);
+                assertFalse(response.body().contains(new String(client.password, ISO_8859_1)));
+            } else {
+                assertDenied(response);
             }
         }
     }
@@ -156,25 +155,6 @@ class BackupAccessTest {
     }
 
     @Test
-    void theJournalIsSentOnlyToTheSuperUser() throws Exception {
-        write(OpCode.CREATE, create(new JuteWriter(), "/" + SECRET, "", WRITE_ONLY));
-        delete("/" + SECRET);
-        assertTrue(get(SUPER, "form=state").body().contains(SECRET));
-
-        String state = get(ANONYMOUS, "form=state").body();
-        assertFalse(state.contains(SECRET));
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(state.getBytes(ISO_8859_1)));
-        in.skipNBytes(37); // the head
-        ChunkReader reader = new ChunkReader(in.readNBytes(in.readInt()));
-        List<Integer> tables = new ArrayList<>();
-        boolean more;
-        do { // the reader checks the numbers of chunks and entries
-            more = reader.read(in.readNBytes(in.readInt()), (table, key, value) -> tables.add(table));
-        } while (more);
-        assertTrue(tables.contains(EntrySink.ZNODES) && tables.contains(EntrySink.numberOf(StateBase.Table.META)));
-    }
-
-    @Test
     @Tag("slow")
     void whatIsProtectedDuringADownloadIsNotInIt() throws Exception {
         for (int i = 0; i < 12; i++) { // more than the sockets buffer
@@ -197,47 +177,50 @@ class BackupAccessTest {
     }
 
     @Test
-    void theLogIsSentOnlyWhileTheCallerMayReadEverything() throws Exception {
-        String anonymous = follow(ANONYMOUS, "first");
-        String privileged = follow(SUPER, "super");
-        write(OpCode.CREATE, create(new JuteWriter(), "/vault", "harmless", OPEN));
-        assertTrue(get(ANONYMOUS, anonymous).body().contains("harmless"));
-        setAcl("/vault", WRITE_ONLY);
-        String whileClosed = follow(SUPER, "closed");
-        write(OpCode.SET_DATA, TestClient.setBody("/vault", SECRET));
-        assertDenied(get(ANONYMOUS, anonymous));
-        assertDenied(get(ANONYMOUS, whileClosed));
-        assertTrue(get(SUPER, privileged).body().contains(SECRET));
+    void aContinuousBackupThatCouldNotContinueIsRefusedAtItsStart() throws Exception {
+        String log = follow(SUPER, "super");
+        for (String user : List.of(ANONYMOUS, OWNER, "backup:guessed")) {
+            assertDenied(get(user, "form=state"));
+            assertDenied(get(user, log));
+        }
+        SnapshotSource ofOwner = new SnapshotSource(admin, OWNER, Duration.ofMinutes(2));
+        assertThrows(SnapshotSource.RefusedException.class, ofOwner::requireRightToFollow);
+        new SnapshotSource(admin, SUPER, Duration.ofMinutes(2)).requireRightToFollow();
+    }
 
-        // The tree is open again, and the requests since whileClosed name no ACL.
-        delete("/vault");
-        assertEquals(409, get(ANONYMOUS, whileClosed).statusCode());
-        assertEquals(410, get(ANONYMOUS, whileClosed).statusCode());
+    @Test
+    void theServersOwnUserKeepsSavingWithoutAPassword(@TempDir Path backups) throws Exception {
+        AtomicBoolean written = new AtomicBoolean();
+        new ContinuousBackup(admin, backups, Long.MAX_VALUE).run(() -> assertDoesNotThrow(() -> {
+            if (!written.getAndSet(true)) {
+                client.gather(
+                        OpCode.AUTH,
+                        new JuteWriter().writeInt(0).writeString("digest").writeBuffer(OWNER.getBytes(UTF_8)));
+                write(OpCode.CREATE, create(new JuteWriter(), "/own", SECRET, new Acl(Perms.ALL, idOf(OWNER))));
+            }
+            try (Stream<Path> files = Files.list(backups)) {
+                Path order = files.filter(file -> file.getFileName().toString().startsWith("order."))
+                        .findFirst()
+                        .orElseThrow();
+                return Files.readString(order, ISO_8859_1).contains(SECRET);
+            }
+        }));
 
-        String beforeMulti = follow(ANONYMOUS, "multi");
-        JuteWriter multi = new JuteWriter();
-        create(multi.writeInt(OpCode.CREATE).writeBoolean(false).writeInt(-1), "/open", "", OPEN);
-        create(multi.writeInt(OpCode.CREATE).writeBoolean(false).writeInt(-1), "/brief", SECRET, WRITE_ONLY);
-        write(OpCode.MULTI, multi.writeInt(-1).writeBoolean(true).writeInt(-1));
-        delete("/brief");
-        assertDenied(get(ANONYMOUS, beforeMulti));
-
-        // Requests carry their sender's password hash.
-        String beforeLogin = follow(ANONYMOUS, "login");
-        String ofOwner = follow(OWNER, "owner");
-        client.gather(
-                OpCode.AUTH, new JuteWriter().writeInt(0).writeString("digest").writeBuffer(OWNER.getBytes(UTF_8)));
-        write(OpCode.SET_DATA, TestClient.setBody("/open", "harmless"));
-        assertDenied(get(ANONYMOUS, beforeLogin));
-        write(OpCode.CREATE, create(new JuteWriter(), "/own", SECRET, new Acl(Perms.ALL, new Id("auth", ""))));
-        assertTrue(get(OWNER, ofOwner).body().contains(SECRET));
+        Path token = ensemble.dataDir(1).resolve("lockstep-3/backup-token");
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(token)));
+        HttpRequest forwarded = HttpRequest.newBuilder(
+                        request("backup:" + Files.readString(token), "form=state"), (name, value) -> true)
+                .header("X-Forwarded-For", "192.0.2.1")
+                .build();
+        assertEquals(
+                403, http.send(forwarded, HttpResponse.BodyHandlers.ofString()).statusCode());
     }
 
     @Test
     @Tag("slow")
-    void aRestartedServerKeepsItsLogAndWhatItHasChecked() throws Exception {
-        String anonymous = follow(ANONYMOUS, "reader");
-        assertEquals(200, get(ANONYMOUS, anonymous).statusCode());
+    void aRestartedServerKeepsItsLog() throws Exception {
+        String log = follow(SUPER, "reader");
+        assertEquals(200, get(SUPER, log).statusCode());
         client.create("/before", "written before");
         client.close();
         ensemble.restart(1);
@@ -248,10 +231,10 @@ class BackupAccessTest {
             write(OpCode.SET_DATA, TestClient.setBody("/before", "written after"));
             return passed.getAsBoolean();
         });
-        String segment = get(ANONYMOUS, anonymous).body();
+        String segment = get(SUPER, log).body();
         assertTrue(segment.contains("written before") && segment.contains("written after"), segment);
         assertTrue(KeptOrder.read(new DataInputStream(new ByteArrayInputStream(segment.getBytes(ISO_8859_1))))
                 .isWhole());
-        assertEquals(410, get(ANONYMOUS, anonymous + "&ensemble=another").statusCode());
+        assertEquals(410, get(SUPER, log + "&ensemble=another").statusCode());
     }
 }
