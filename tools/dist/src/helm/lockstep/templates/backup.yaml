@@ -4,10 +4,11 @@
 {{- $backup := .Values.backup }}
 {{- $storage := $backup.storage | default dict }}
 {{- $resources := $backup.resources | default (fromYaml "{requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 1Gi}}") }}
+{{- $scheme := empty (include "lockstep.plaintext" .) | ternary "https" (include "lockstep.adminScheme" .) }}
 {{- $servers := list }}
 {{- range until (int .Values.replicas) }}
   {{- $host := printf "%s-%d.%s-servers.%s" $name . $name (include "lockstep.domain" $) }}
-  {{- $servers = append $servers (printf "%s://%s:8080" (include "lockstep.adminScheme" $) $host) }}
+  {{- $servers = append $servers (printf "%s://%s:8080" $scheme $host) }}
 {{- end }}
 apiVersion: apps/v1
 kind: Deployment

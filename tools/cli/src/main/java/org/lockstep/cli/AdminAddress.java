@@ -1,6 +1,7 @@
 package org.lockstep.cli;
 
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.backup.SnapshotSource;
 import org.lockstep.cli.connect.Connector;
 import org.lockstep.cli.status.Ports;
+import org.lockstep.server.http.Admission;
 import org.lockstep.server.tls.ToolTls;
 
 /**
@@ -21,6 +23,7 @@ final class AdminAddress implements SnapshotSource.Locator {
     static final String OPTION_HELP = "Client ports or admin ports, with or without TLS.";
     private static final String HTTP = "http://";
     private static final String HTTPS = "https://";
+    private static final int PROBE_MILLIS = 10_000;
 
     private final String given;
     private final boolean typed;
@@ -57,18 +60,22 @@ final class AdminAddress implements SnapshotSource.Locator {
                 port = connector.identify(socketAddress(HTTP + given));
             } catch (IOException e) {
                 if (url != null && Connector.isUnreachable(e)) {
-                    return url;
+                    return upgrade(url);
                 }
                 if (e instanceof ToolTls.Failure
                         || sendsPassword && connector.tls().isConfigured()) {
                     throw e;
                 }
-                return HTTP + given;
+                return upgrade(HTTP + given);
             }
             url = protect(
                     port.kind() == Connector.Kind.CLIENT
                             ? new Ports(connector).adminUrlOf(given, port.tls())
                             : (port.tls() ? HTTPS : HTTP) + given);
+        }
+        url = upgrade(url);
+        if (sendsPassword && url.startsWith(HTTP) && !(typed && given.startsWith(HTTP))) {
+            connector.warnOfPlaintext(socketAddress(url));
         }
         found = url;
         isOutdated = false;
@@ -79,7 +86,7 @@ final class AdminAddress implements SnapshotSource.Locator {
     @Override
     public void failed() {
         String url = found;
-        if (url != null && url.startsWith(HTTP) && !given.startsWith(HTTP)) {
+        if (url != null && url.startsWith(HTTP)) {
             connector.forget(socketAddress(url));
             isOutdated = true;
         }
@@ -92,14 +99,25 @@ final class AdminAddress implements SnapshotSource.Locator {
 
     /** The URL to which the password may go. With {@code admin.portUnification}, an HTTP port takes HTTPS too. */
     private String protect(String url) {
-        if (!sendsPassword || url.startsWith(HTTPS)) {
+        return sendsPassword && connector.tls().isRequired() ? withHttps(url) : url;
+    }
+
+    /** Asks the server whether it requires HTTPS, before a password would cross the network in the clear. */
+    private String upgrade(String url) throws IOException {
+        if (!sendsPassword || url.startsWith(HTTPS) || Connector.isLoopback(socketAddress(url))) {
             return url;
         }
-        if (connector.tls().isRequired()) {
-            return HTTPS + url.substring(HTTP.length());
+        HttpURLConnection probe =
+                connector.request(URI.create(url + Admission.TRANSPORT_URL), PROBE_MILLIS, PROBE_MILLIS);
+        try {
+            return probe.getResponseCode() == Admission.HTTPS_REQUIRED ? withHttps(url) : url;
+        } finally {
+            probe.disconnect();
         }
-        connector.warnOfPlaintext(socketAddress(url));
-        return url;
+    }
+
+    private static String withHttps(String url) {
+        return url.replaceFirst("^" + HTTP, HTTPS);
     }
 
     /** The cause and the remedy for a failed request. HTTP clients obscure TLS errors, so it checks the port again. */
@@ -115,7 +133,10 @@ final class AdminAddress implements SnapshotSource.Locator {
                 String name = Connector.name(address);
                 if (url.startsWith(HTTPS)) {
                     connector.requireTls(
-                            address, true, "set admin.forceHttps=true, or give http://" + name + " to do without");
+                            address,
+                            true,
+                            "set admin.forceHttps=true, or give http://" + name
+                                    + " if the server accepts plaintext clients from this host");
                 } else if (connector.identify(address).tls()) {
                     return reason + "; the port speaks TLS, so give https://" + name;
                 }

@@ -166,6 +166,14 @@ class HelmChartTest {
         assertEquals("slow", claim.text("spec/storageClassName"));
     }
 
+    @Test
+    void theBackupUsesHttpsIfClientsNeedTls() throws Exception {
+        String values = "superUser: {existingSecret: mine}, backup: {enabled: true},"
+                + " tls: {enabled: true, existingSecret: keys, allowPlaintext: %s}";
+        assertTrue(render(values.formatted(false)).contains("--server=https://"));
+        assertTrue(render(values.formatted(true)).contains("--server=http://"));
+    }
+
     /** Kubernetes before 1.34 ignores {@code minReadySeconds} in this StatefulSet's updates. */
     @Test
     void theServersPauseForTheBackupBeforeTheyStop() throws Exception {

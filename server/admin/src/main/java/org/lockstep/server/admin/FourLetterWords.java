@@ -90,7 +90,8 @@ public final class FourLetterWords {
         if (!admin.enabled() || port == 0) {
             return "off\n";
         }
-        return (admin.tls() == null || admin.takesPlainText() ? "http " : "https ") + port + " " + ProcessToken.VALUE + "\n";
+        boolean isHttps = admin.tls() != null && (!admin.takesPlainText() || server.config().bindAddress() == null);
+        return (isHttps ? "https " : "http ") + port + " " + ProcessToken.VALUE + "\n";
     }
 
     private static String isReadOnly(ServerFacts server) {

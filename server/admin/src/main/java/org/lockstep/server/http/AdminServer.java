@@ -86,6 +86,7 @@ public final class AdminServer {
                     config.tls() == null ? null
                             : new AdminTls(config, AdminConfig::tls, config.takesPlainText(), facts, timeline.thread()),
                     first(new CommandPages(facts, config.commandUrl(), commands)::answer, new HealthPages(facts)::answer, token::answer,
+                            query -> Admission.answer(config, query),
                             new ZnodePages(facts)::answer, events::answer, sessions::answer, new Page(facts, timeline, members)::answer));
         } catch (ConfigException e) {
             LOG.warn("The admin server is not started: {}", e.getMessage());

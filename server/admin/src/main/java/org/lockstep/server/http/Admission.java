@@ -19,8 +19,38 @@ import org.lockstep.state.acl.Identities;
  * which the server can check. Any other {@code digest} user is none: every password is accepted for it.
  */
 @NullMarked
-final class Admission {
+public final class Admission {
+    /** Where a tool finds out, before it sends a password, whether it must use HTTPS. */
+    public static final String TRANSPORT_URL = "/transport";
+
+    public static final int HTTPS_REQUIRED = 426;
+
     private Admission() {}
+
+    /** Answers {@link #TRANSPORT_URL}, also while the server starts. Null if {@code query} is for something else. */
+    static @Nullable Answer answer(AdminConfig admin, Query query) {
+        if (!query.path().equals(TRANSPORT_URL)) {
+            return null;
+        }
+        Failure refusal = requireHttps(admin, query.from());
+        return refusal == null ? Answer.text(200, "ok\n") : Answer.error(refusal.status(), refusal.message());
+    }
+
+    private static boolean isLocal(AdminConfig admin, Origin origin) {
+        return origin.isOwnHost() || admin.openToOtherHosts();
+    }
+
+    private static @Nullable Failure requireHttps(AdminConfig admin, Origin origin) {
+        if (!admin.othersNeedHttps() || origin.isEncrypted() || isLocal(admin, origin)) {
+            return null;
+        }
+        return new Failure(
+                HTTPS_REQUIRED,
+                "this server accepts no plaintext clients from other hosts, so this request needs HTTPS: "
+                        + (admin.tls() == null
+                                ? "ask on the server's own host, or set admin.portUnification=true"
+                                : "use https://"));
+    }
 
     /** Why the caller is not admitted, or null. One whose password is malformed counts as anonymous. */
     static @Nullable Failure refusal(ServerConfig config, Query query) {
@@ -28,10 +58,12 @@ final class Admission {
     }
 
     static @Nullable Failure refusal(ServerConfig config, Origin origin, Identities caller) {
-        if (caller.ids().contains(DigestAuth.SUPER)) {
-            return null;
+        AdminConfig admin = config.admin();
+        Failure inTheClear = requireHttps(admin, origin);
+        if (inTheClear != null || caller.ids().contains(DigestAuth.SUPER)) {
+            return inTheClear;
         }
-        if (!origin.isOwnHost() && !config.admin().openToOtherHosts() && !origin.hasCertificate()) {
+        if (!isLocal(admin, origin) && !origin.hasCertificate()) {
             return new Failure(
                     403,
                     "a caller on another host needs the super user's password or a client certificate: sign in as"
@@ -60,6 +92,6 @@ final class Admission {
         AdminConfig admin = config.admin();
         boolean hasCertificate =
                 admin.tls() != null && admin.tls().clientAuth() == ClientAuth.NEED && !admin.takesPlainText();
-        return refusal(config, new Origin(NetUtil.LOCALHOST4, true, hasCertificate), Identities.NONE) == null;
+        return refusal(config, new Origin(NetUtil.LOCALHOST4, true, true, hasCertificate), Identities.NONE) == null;
     }
 }

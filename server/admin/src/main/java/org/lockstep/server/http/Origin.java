@@ -13,10 +13,11 @@ import org.jspecify.annotations.NullMarked;
  * Where an HTTP request comes from, and how.
  *
  * @param isOwnHost whether the caller runs on the server's host
+ * @param isEncrypted whether it uses HTTPS
  * @param hasCertificate whether it has presented a certificate that the port trusts
  */
 @NullMarked
-record Origin(InetAddress address, boolean isOwnHost, boolean hasCertificate) {
+record Origin(InetAddress address, boolean isOwnHost, boolean isEncrypted, boolean hasCertificate) {
     /**
      * A proxy on this host speaks for others. An HTTP proxy says so in a header, and a service mesh's sidecar connects
      * from a loopback address of its own, such as 127.0.0.6.
@@ -27,7 +28,7 @@ record Origin(InetAddress address, boolean isOwnHost, boolean hasCertificate) {
         boolean isForwarded = headers.contains("Forwarded") || headers.contains("X-Forwarded-For");
         boolean isOwnHost = !isForwarded && (from.equals(to) || from.equals(NetUtil.LOCALHOST4));
         SslHandler tls = channel.pipeline().get(SslHandler.class);
-        return new Origin(from, isOwnHost, tls != null && hasCertificate(tls));
+        return new Origin(from, isOwnHost, tls != null, tls != null && hasCertificate(tls));
     }
 
     private static boolean hasCertificate(SslHandler tls) {

@@ -20,9 +20,10 @@ class AdmissionTest {
     private static final Identities BOB = new Identities(List.of(new Id("digest", "bob:x")));
     private static final Identities SUPER = new Identities(List.of(DigestAuth.SUPER));
     private static final InetAddress ADDRESS = InetAddress.getLoopbackAddress();
-    private static final Origin OWN_HOST = new Origin(ADDRESS, true, false);
-    private static final Origin OTHER_HOST = new Origin(ADDRESS, false, false);
-    private static final Origin CERTIFIED = new Origin(ADDRESS, false, true);
+    private static final Origin OWN_HOST = new Origin(ADDRESS, true, false, false);
+    private static final Origin OTHER_HOST = new Origin(ADDRESS, false, false, false);
+    private static final Origin ENCRYPTED = new Origin(ADDRESS, false, true, false);
+    private static final Origin CERTIFIED = new Origin(ADDRESS, false, true, true);
 
     @TempDir
     private Path directory;
@@ -45,6 +46,16 @@ class AdmissionTest {
         assertEquals(200, status(OTHER_HOST, SUPER, "clientPort=2181"));
         assertEquals(200, status(CERTIFIED, Identities.NONE, "clientPort=2181"));
         assertEquals(200, status(OTHER_HOST, Identities.NONE, "clientPort=2181", "admin.openToOtherHosts=true"));
+    }
+
+    @Test
+    void anotherHostNeedsHttpsUnlessItMayUseAPlaintextClientPort() throws Exception {
+        String keys = "ssl.keyStore.location=" + Files.createFile(directory.resolve("key.pem"));
+        assertEquals(426, status(OTHER_HOST, SUPER, "secureClientPort=2281", keys));
+        assertEquals(426, status(OTHER_HOST, SUPER, "clientPort=2181", "clientPortAddress=127.0.0.1"));
+        assertEquals(200, status(OTHER_HOST, SUPER, "secureClientPort=2281", keys, "clientPort=2181"));
+        assertEquals(200, status(ENCRYPTED, SUPER, "secureClientPort=2281", keys));
+        assertEquals(403, status(ENCRYPTED, BOB, "secureClientPort=2281", keys, "ssl.clientAuth=none"));
     }
 
     @Test

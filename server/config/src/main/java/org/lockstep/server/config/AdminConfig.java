@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param enabled {@code admin.enableServer}; true unless told otherwise
  * @param tls how it speaks TLS; null when it does not
  * @param takesPlainText false with {@code admin.forceHttps}
+ * @param othersNeedHttps whether no plaintext client port reaches other hosts, so that only monitoring may do without TLS
  * @param addresses hosts or addresses to listen on; at least one
  * @param openToOtherHosts whether every caller counts as one on this host
  * @param port 0 takes any free one
@@ -24,8 +25,8 @@ import java.util.stream.Stream;
  * @param jvmMetrics whether figures of the JVM are shown there too
  * @param metricsHttps null when {@code /metrics} is not served over HTTPS
  */
-public record AdminConfig(boolean enabled, TlsConfig tls, boolean takesPlainText, List<String> addresses, boolean openToOtherHosts,
-        int port, String commandUrl, int idleTimeoutMillis,
+public record AdminConfig(boolean enabled, TlsConfig tls, boolean takesPlainText, boolean othersNeedHttps,
+        List<String> addresses, boolean openToOtherHosts, int port, String commandUrl, int idleTimeoutMillis,
         boolean metricsEnabled, String metricsAddress, int metricsPort, boolean jvmMetrics, Https metricsHttps) {
     static final String PROMETHEUS = "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider";
     private static final String ZOOKEEPERS_OWN = "org.apache.zookeeper.metrics.impl.";

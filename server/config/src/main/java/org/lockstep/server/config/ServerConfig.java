@@ -180,7 +180,7 @@ public final class ServerConfig {
 
     /** Ports that speak TLS do so until a restart, so they keep their keys when the file no longer has usable ones. */
     private static boolean losesKeys(Setting setting, ServerConfig read) {
-        return setting.section == Setting.Section.PEER_TLS && read.peerTls() == null && read.admin().tls() == null;
+        return setting.section == Setting.Section.PEER_TLS && read.peerTls() == null && !TlsReader.adminUsesPeerKeys(read.values);
     }
 
     /** Settings that were written for another source of keys must not be mixed with the one that stays until a restart. */
@@ -687,12 +687,19 @@ public final class ServerConfig {
 
     /** Where this server may be looked at over HTTP. */
     public AdminConfig admin() {
-        return new AdminConfig((Boolean) values.get(Setting.ADMIN_ENABLED), TlsReader.forAdmin(values), !(Boolean) values.get(Setting.ADMIN_FORCE_HTTPS),
+        boolean plainTextIsPublic = reachesOtherHosts(bindAddress());
+        boolean clientsNeedTls = bindAddress() == null || !plainTextIsPublic && reachesOtherHosts(secureBindAddress());
+        return new AdminConfig((Boolean) values.get(Setting.ADMIN_ENABLED), TlsReader.forAdmin(values, clientsNeedTls),
+            !(Boolean) values.get(Setting.ADMIN_FORCE_HTTPS), !plainTextIsPublic,
             AdminConfig.addresses((String) values.get(Setting.ADMIN_ADDRESS), bindAddress(), secureBindAddress()),
             (Boolean) values.get(Setting.ADMIN_OPEN), (Integer) values.get(Setting.ADMIN_PORT), text(Setting.ADMIN_COMMAND_URL),
             (Integer) values.get(Setting.ADMIN_IDLE_TIMEOUT), text(Setting.METRICS_PROVIDER).equals(AdminConfig.PROMETHEUS),
             text(Setting.METRICS_ADDRESS), (Integer) values.get(Setting.METRICS_PORT),
             (Boolean) values.get(Setting.METRICS_OF_JVM), TlsReader.forMetrics(values));
+    }
+
+    private static boolean reachesOtherHosts(InetSocketAddress port) {
+        return port != null && !port.getAddress().isLoopbackAddress();
     }
 
     /** Lines worth an INFO when the server starts. */

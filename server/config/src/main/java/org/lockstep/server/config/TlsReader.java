@@ -257,12 +257,29 @@ final class TlsReader {
             of(values, TlsKeys.SERVERS, false, TlsConfig.ClientAuth.NEED));
     }
 
-    /** The same for the admin server; null when it takes plain text only. */
-    static TlsConfig forAdmin(Map<Setting, Object> values) {
-        boolean speaks = (Boolean) values.get(Setting.ADMIN_ENABLED)
+    /**
+     * The same for the admin server; null when it takes plain text only.
+     *
+     * @param clientsNeedTls whether it takes the client port's stores, unless it is told to use those of the peer port
+     */
+    static TlsConfig forAdmin(Map<Setting, Object> values, boolean clientsNeedTls) {
+        boolean needsCertificate = (Boolean) values.get(Setting.ADMIN_NEED_CLIENT_AUTH);
+        if (adminUsesPeerKeys(values)) {
+            return of(values, TlsKeys.SERVERS, true, needsCertificate ? TlsConfig.ClientAuth.NEED : TlsConfig.ClientAuth.NONE);
+        }
+        if (!clientsNeedTls || !(Boolean) values.get(Setting.ADMIN_ENABLED)) {
+            return null;
+        }
+        // A certificate admits its caller, so none is asked for if the client port has checks that the admin port lacks.
+        CertificateRules rules = CertificateRules.of(values);
+        boolean asks = !"none".equals(values.get(Setting.CLIENT_AUTH)) && !rules.checksHost() && rules.pluggedScheme() == null;
+        return of(values, TlsKeys.CLIENTS, true,
+            !asks ? TlsConfig.ClientAuth.NONE : needsCertificate ? TlsConfig.ClientAuth.NEED : TlsConfig.ClientAuth.WANT);
+    }
+
+    static boolean adminUsesPeerKeys(Map<Setting, Object> values) {
+        return (Boolean) values.get(Setting.ADMIN_ENABLED)
             && ((Boolean) values.get(Setting.ADMIN_FORCE_HTTPS) || (Boolean) values.get(Setting.ADMIN_PORT_UNIFICATION));
-        return !speaks ? null : of(values, TlsKeys.SERVERS, true, (Boolean) values.get(Setting.ADMIN_NEED_CLIENT_AUTH)
-            ? TlsConfig.ClientAuth.NEED : TlsConfig.ClientAuth.NONE);
     }
 
     /** The same for {@code /metrics}; null without HTTPS. */

@@ -36,6 +36,7 @@ public final class SnapshotSource {
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
     private static final int GONE = 410;
+    private static final int UPGRADE_REQUIRED = 426;
     private static final int UNAVAILABLE = 503;
     private static final int ERROR_BYTES_MAX = 16 << 10;
     private static final Pattern ERROR = Pattern.compile("\"error\"\\s*:\\s*\"((?:[^\"\\\\]++|\\\\.)*+)\"");
@@ -86,7 +87,7 @@ public final class SnapshotSource {
             return null;
         }
 
-        /** A request to that URL got no response, so the server may have been restarted with other settings. */
+        /** A request to that URL got no response or needs HTTPS, so the server may have been restarted with other settings. */
         default void failed() {}
     }
 
@@ -217,6 +218,9 @@ public final class SnapshotSource {
         } catch (HttpTimeoutException e) {
             throw e instanceof HttpConnectTimeoutException ? e : TimedBody.timedOut(limit);
         } catch (RefusedException e) {
+            if (e.status == UPGRADE_REQUIRED) {
+                locator.failed();
+            }
             throw e;
         } catch (IOException e) {
             locator.failed();

@@ -88,6 +88,8 @@ class OtherHostsTest {
     void aStrangerGetsOnlyHealthAndMetrics() throws Exception {
         ensemble.start(1);
         openAdminPort();
+        assertEquals(426, status(OTHER_HOST, "/transport"));
+        assertEquals(200, status(OWN_HOST, "/transport"));
         try (TestClient client = ensemble.client(1)) {
             client.call(OpCode.CREATE, TestClient.createBody("/" + SECRET, SECRET, 1));
             ensemble.await("the znode is among the busiest", () -> {
@@ -95,8 +97,8 @@ class OtherHostsTest {
                 return get(OWN_HOST, "/page/status").contains(SECRET);
             });
             for (String path : PROTECTED) {
-                assertEquals(403, status(OTHER_HOST, path, MADE_UP), path);
-                assertEquals(403, status(OWN_HOST, path, MADE_UP, "X-Forwarded-For: 192.0.2.1"), path);
+                assertEquals(426, status(OTHER_HOST, path, MADE_UP), path);
+                assertEquals(426, status(OWN_HOST, path, MADE_UP, "X-Forwarded-For: 192.0.2.1"), path);
                 assertEquals(200, status(OWN_HOST, path, MADE_UP), path);
             }
             for (String path : List.of("/", "/health/ready", "/page/status", "/page/events", "/commands/mntr")) {

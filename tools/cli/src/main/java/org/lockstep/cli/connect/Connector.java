@@ -193,11 +193,15 @@ public final class Connector implements Dialer {
 
     /** To be called before a password is sent without TLS. Warns a user who may count on TLS, once for each port. */
     public void warnOfPlaintext(InetSocketAddress address) {
-        boolean loopback = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
-        if (tls.isConfigured() && !loopback && warned.add(name(address))) {
+        if (tls.isConfigured() && !isLoopback(address) && warned.add(name(address))) {
             warnings.accept("warning: sending the password to " + name(address) + " without TLS; use a port with TLS,"
                     + " and set " + ToolTls.VARIABLE + " to rule this out");
         }
+    }
+
+    /** Whether what is sent to that address stays on this host. */
+    public static boolean isLoopback(InetSocketAddress address) {
+        return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
     }
 
     /** Prepares a request to an admin server. It follows no redirect, which could take a password elsewhere. */
