@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
             "1:The admin server did not respond.",
             "3:Invalid arguments or configuration."
         },
-        footer = {"On another host, paths need the super user's password or a client certificate.", Tool.TLS_HELP})
+        footer = {"On another host, paths need a password or a certificate; see docs/tasks/monitoring.md.", Tool.TLS_HELP})
 final class TopCommand extends Tool {
     @Mixin
     private Target target;
