@@ -119,10 +119,8 @@ final class BackupCommand extends Tool {
                         new SnapshotSource(admin.toString(), admin, currentUser, Duration.ofSeconds(timeoutSeconds)))
                 .toList();
         try {
-            if (follow && passwordFile == null) { // a file can be corrected while the backup waits
-                for (SnapshotSource each : servers) {
-                    each.requireRightToFollow();
-                }
+            if (follow) {
+                awaitRightToFollow(servers, rotate != null && passwordFile != null);
             }
             if (rotate != null && keep != null) {
                 runRotation(new RotatingBackup(servers, rate * MEGABYTE, period(rotate), keep, err()::println));
@@ -150,6 +148,27 @@ final class BackupCommand extends Tool {
         } catch (IOException e) {
             AdminAddress last = admins.get(admins.size() - 1);
             throw new CommandFailure(REFUSED, "cannot back up " + String.join(",", addresses) + ": " + last.explain(e));
+        }
+    }
+
+    /** @param waits whether to retry a denial, because the password file may be corrected */
+    private void awaitRightToFollow(List<SnapshotSource> servers, boolean waits)
+            throws SnapshotSource.RefusedException, InterruptedException {
+        for (boolean isFirst = true; ; isFirst = false) {
+            try {
+                for (SnapshotSource each : servers) {
+                    each.requireRightToFollow();
+                }
+                return;
+            } catch (SnapshotSource.RefusedException e) {
+                if (!waits) {
+                    throw e;
+                }
+                if (isFirst) {
+                    err().println("Cannot start until every server accepts the password file: " + e.getMessage());
+                }
+                Thread.sleep(Duration.ofSeconds(1));
+            }
         }
     }
 
