@@ -161,7 +161,8 @@ public final class SessionsPage {
 
     private Map<String, @Nullable Object> response(
             List<Map<String, @Nullable Object>> rows, PeerQueries.Answers answers, Caller caller) throws Refusal {
-        boolean showsUsers = caller.identities().ids().contains(DigestAuth.SUPER);
+        boolean showsUsers =
+                caller.pathRefusal() == null && caller.identities().ids().contains(DigestAuth.SUPER);
         if (!showsUsers) {
             rows.forEach(row -> row.put("user", null));
         }

@@ -4,6 +4,12 @@
 let authorization = null;
 
 async function request(url, parameters) {
+    if (authorization && !isSecureContext) { // the server may require HTTPS for a password
+        const transport = await fetch('transport');
+        if (!transport.ok) {
+            throw new Error((await transport.json()).error);
+        }
+    }
     const headers = authorization ? {Authorization: authorization} : {};
     const response = await fetch(url + '?' + new URLSearchParams(parameters), {headers});
     const answer = await response.json();

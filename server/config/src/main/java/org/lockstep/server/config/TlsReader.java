@@ -273,6 +273,9 @@ final class TlsReader {
         // A certificate admits its caller, so none is asked for if the client port has checks that the admin port lacks.
         CertificateRules rules = CertificateRules.of(values);
         boolean asks = !"none".equals(values.get(Setting.CLIENT_AUTH)) && !rules.checksHost() && rules.pluggedScheme() == null;
+        if (needsCertificate && !asks) {
+            return null; // other hosts are told to set admin.portUnification, with which the certificate is required
+        }
         return of(values, TlsKeys.CLIENTS, true,
             !asks ? TlsConfig.ClientAuth.NONE : needsCertificate ? TlsConfig.ClientAuth.NEED : TlsConfig.ClientAuth.WANT);
     }

@@ -213,7 +213,7 @@ class BackupAccessTest {
                 .header("X-Forwarded-For", "192.0.2.1")
                 .build();
         assertEquals(
-                403, http.send(forwarded, HttpResponse.BodyHandlers.ofString()).statusCode());
+                426, http.send(forwarded, HttpResponse.BodyHandlers.ofString()).statusCode());
     }
 
     @Test
