@@ -48,7 +48,7 @@ public final class ClientTarget implements Target {
     public ClientTarget() {
         byte[] proof = "super:secret".getBytes(StandardCharsets.UTF_8);
         options = new FrontendOptions(1, 100, 200, 2000, 0, 0, 60_000, true, "SHA1", DigestAuth.idOf(proof, "SHA1"), false,
-                new ClientLimits(64, 1000, new HeapShare(1 << 20, 1 << 20), new HeapShare(1 << 20, 1 << 20)), AuthRules.NONE,
+                new ClientLimits(64, 1000, new HeapShare(1 << 20, 1 << 20), new HeapShare(1 << 20, 1 << 20)).withEventReplay(true, false), AuthRules.NONE,
                 1000, 1, SessionPasswords.ZOOKEEPERS, ThrottleConfig.OFF, 500);
     }
 

@@ -32,7 +32,7 @@ public final class SimFrontends {
     /** @param tight whether one read that waits is enough to have connections paused */
     public static Frontend open(int serverId, EventLoop loop, MainLoop clocks, RequestOrder order, LostWrites lostWrites,
             boolean tight, Budgets budgets) {
-        ClientLimits limits = ClientLimits.of(64, 1000, budgets.watchBytes(), 4 * BYTES_MAX);
+        ClientLimits limits = ClientLimits.of(64, 1000, budgets.watchBytes(), 4 * BYTES_MAX).withEventReplay(true, false);
         FrontendOptions options = new FrontendOptions(serverId, TICK_MILLIS, TIMEOUT_MILLIS_MIN, TIMEOUT_MILLIS_MAX, 0, 0,
                 HANDSHAKE_MILLIS, true, "SHA1", null, false, limits, AuthRules.NONE, 0, SLOW_REQUEST_MILLIS, SessionPasswords.ZOOKEEPERS,
                 ThrottleConfig.OFF, SYNC_LIMIT_MILLIS);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.lockstep.compat.servers.ServerProcess;
 
-/** Unmodified clients receive the events that their persistent watches missed while they were disconnected. */
+/** With eventReplay, unmodified clients get the events that their persistent watches missed while they were disconnected. */
 @Tag("slow")
 class EventReplayTest {
     private static final int JOURNAL_BYTES = 1 << 20;
@@ -49,6 +49,7 @@ class EventReplayTest {
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(
             0,
             options -> InProcessServer.embed(options)
+                    .set("eventReplay", "true")
                     .set("eventJournalBytes", Integer.toString(JOURNAL_BYTES))
                     .set("logKeptBytes", "64k"));
 

@@ -66,8 +66,12 @@ class ListenerRestartTest {
     }
 
     private void restart() throws Exception {
-        int before = connections.get();
         server.current().stop();
+        startAndAwaitListener();
+    }
+
+    private void startAndAwaitListener() throws Exception {
+        int before = connections.get();
         server.start();
         Await.until("the listener is back", () -> connections.get() > before);
     }
@@ -79,8 +83,19 @@ class ListenerRestartTest {
 
     @Tag("release")
     @Test
-    void plannedStopsAndHandoversRepeatNothing() throws Exception {
+    void byDefaultACrashRepeatsNothing() throws Exception {
         server = new RestartableServer(directory, options -> {});
+        startAndListen();
+        workerComesAndGoes();
+        server.current().kill();
+        startAndAwaitListener();
+        assertNothingElseWasHeard();
+        workerComesAndGoes();
+    }
+
+    @Test
+    void withReplayPlannedStopsAndHandoversRepeatNothing() throws Exception {
+        server = new RestartableServer(directory, options -> options.set("eventReplay", "true"));
         startAndListen();
         workerComesAndGoes();
         restart();
@@ -150,6 +165,7 @@ class ListenerRestartTest {
     private void takeOverFrom(Release old, int featureLevel) throws Exception {
         AtomicInteger starts = new AtomicInteger();
         server = new RestartableServer(directory, options -> {
+            options.set("eventReplay", "true");
             if (starts.getAndIncrement() == 0) {
                 old.install(options);
             } else {

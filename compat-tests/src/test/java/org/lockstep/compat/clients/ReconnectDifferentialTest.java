@@ -22,15 +22,16 @@ import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 
 /**
- * Across reconnects, each watch hears what it would on ZooKeeper, plus only events that ZooKeeper dropped, plus repeats
- * after a cut or a kill. {@code -Dreconnect.programs=N} runs more programs.
+ * With eventReplay, each watch hears across reconnects what it would on ZooKeeper, plus only events that ZooKeeper
+ * dropped, plus repeats after a cut or a kill. {@code -Dreconnect.programs=N} runs more programs.
  */
 @Tag("slow")
 @Tag("release")
 class ReconnectDifferentialTest {
     @RegisterExtension
-    static final EnsembleExtension ENSEMBLE =
-            new EnsembleExtension(0, InProcessServer::embed).withoutDemotions(); // each disruption must hit a member
+    static final EnsembleExtension ENSEMBLE = new EnsembleExtension(
+                    0, options -> InProcessServer.embed(options).set("eventReplay", "true"))
+            .withoutDemotions(); // each disruption must hit a member
 
     @TempDir
     Path directory;

@@ -32,7 +32,6 @@ enum Profile {
         options.tickTimeMillis(this == SHORT_LIVED ? 200 : 10_000).heapMegabytes(256).logLevel("ERROR");
         InProcessServer.embed(options).patient().set("forceSync", "no").set("loneClientSpinMicros", "0");
         options.withoutDemotions(); // zxids are compared, and a view change would make them jump
-        options.set("eventJournalBytes", "0"); // ZooKeeper replays no events
         options.set("DigestAuthenticationProvider.superDigest", SUPER_DIGEST);
         options.jvmFlag("-Dznode.container.checkIntervalMs=" + (this == SHORT_LIVED ? 200 : 3_600_000));
         options.jvmFlag("-XX:+UseSerialGC").jvmFlag("-XX:TieredStopAtLevel=1");

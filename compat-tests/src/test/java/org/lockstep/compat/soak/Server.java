@@ -98,6 +98,7 @@ final class Server implements AutoCloseable {
                 "reconfigEnabled=true",
                 "DigestAuthenticationProvider.superDigest=" + DigestAuthenticationProvider.generateDigest(SUPER_USER),
                 "cacheBytes=2m",
+                "eventReplay=true",
                 "eventJournalBytes=1m"));
         all.forEach(server -> lines.add(server.line("participant")));
         Files.write(config, lines);

@@ -29,6 +29,7 @@ class EventPositionsTest {
     void start() throws Exception {
         rig = new FrontendRig(1);
         server = rig.server(1);
+        server.setEventReplay(true, false);
         setLevel(4);
         rig.run(() -> server.frontend.setSendQueue(channel -> unacknowledgedBytes));
         rig.beginView();

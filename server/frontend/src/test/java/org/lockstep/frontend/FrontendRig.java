@@ -137,11 +137,19 @@ final class FrontendRig implements AutoCloseable {
         private int incarnation;
         private int cursor;
 
+        private FrontendOptions options(boolean readOnlyMode, ThrottleConfig throttles, ClientLimits limits) {
+            return new FrontendOptions(id, TICK_MILLIS, 2 * TICK_MILLIS, 300 * TICK_MILLIS, 0, 0, 60_000, true, "SHA1",
+                    null, readOnlyMode, limits, AuthRules.NONE, 0, 1000, SessionPasswords.ZOOKEEPERS, throttles, 5 * TICK_MILLIS);
+        }
+
+        void setEventReplay(boolean isOn, boolean expiresOnGap) {
+            ClientLimits limits = ClientLimits.DEFAULTS.withEventReplay(isOn, expiresOnGap);
+            run(() -> frontend.setOptions(options(false, ThrottleConfig.OFF, limits)));
+        }
+
         Server(int id, boolean readOnlyMode, ThrottleConfig throttles) throws Exception {
             this.id = id;
-            FrontendOptions options = new FrontendOptions(id, TICK_MILLIS, 2 * TICK_MILLIS, 300 * TICK_MILLIS, 0, 0, 60_000, true, "SHA1",
-                    null, readOnlyMode, ClientLimits.DEFAULTS, AuthRules.NONE, 0, 1000, SessionPasswords.ZOOKEEPERS, throttles,
-                    5 * TICK_MILLIS);
+            FrontendOptions options = options(readOnlyMode, throttles, ClientLimits.DEFAULTS);
             frontend = on(() -> new Frontend(loop, this, options, lostWrites, metrics,
                     new FrontendClock(() -> nowNanos), UNREAD_BYTES_MAX, WAITING_READ_BYTES_MAX));
             door = ClientDoor.open(loop, new DoorOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50, 1 << 20,

@@ -13,11 +13,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.frontend.RawClient.Frame;
-import org.lockstep.frontend.config.AuthRules;
-import org.lockstep.frontend.config.ClientLimits;
-import org.lockstep.frontend.config.FrontendOptions;
-import org.lockstep.frontend.config.SessionPasswords;
-import org.lockstep.frontend.config.ThrottleConfig;
 import org.lockstep.state.StateOptions;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
@@ -33,6 +28,7 @@ class ReplayStageTest {
     void start() throws Exception {
         rig = new FrontendRig(1);
         server = rig.server(1);
+        server.setEventReplay(true, false);
         setJournalBytes(8 << 20);
         rig.beginView();
         writer = server.connect();
@@ -255,7 +251,7 @@ class ReplayStageTest {
 
     @Test
     void withReplayOffOnlyAKeptConnectionGetsItsEvents() throws Exception {
-        setLimits(ClientLimits.DEFAULTS.withEventReplay(false, false));
+        server.setEventReplay(false, false);
         long zxid = writer.lastZxid;
         writer.create("/a/b", 0);
         setWatches(zxid, List.of(), List.of("/a"));
@@ -291,32 +287,10 @@ class ReplayStageTest {
         assertEquals(List.of(writer.lastZxid, zxid), zxidsUpToReply());
         assertEquals(1, counter("gaps"));
 
-        setLimits(ClientLimits.DEFAULTS.withEventReplay(true, true));
+        server.setEventReplay(true, true);
         setWatches(zxid, List.of(), List.of("/a"));
         assertTrue(listener.isClosedWithoutAWord());
         FrontendRig.await(() -> !server.hasSession(listener.sessionId));
         assertEquals(2, counter("gaps"));
-    }
-
-    private void setLimits(ClientLimits limits) {
-        rig.run(() -> server.frontend.setOptions(new FrontendOptions(
-                1,
-                100,
-                200,
-                2000,
-                0,
-                0,
-                60_000,
-                true,
-                "SHA1",
-                null,
-                false,
-                limits,
-                AuthRules.NONE,
-                0,
-                1000,
-                SessionPasswords.ZOOKEEPERS,
-                ThrottleConfig.OFF,
-                500)));
     }
 }

@@ -106,7 +106,7 @@ public final class Figures {
             Figure.metric("journal.replays.running", Kind.GAUGE, "connections", "Connections that are receiving missed events"),
             Figure.metric("journal.replayed.events", Kind.COUNTER, "events", "Watch events sent from the journal"),
             Figure.metric("journal.gaps", Kind.COUNTER, "requests",
-                    "`setWatches2` requests whose replay may lack events"),
+                    "`setWatches2` requests that may have missed events. Without `eventReplay`, that is every reconnect after a write"),
             Figure.metric("clock.skew.ms", Kind.GAUGE, "ms", "How far the wall clock is ahead of the ensemble's time; negative if behind"),
             Figure.metric("tls.certificates.expiring", Kind.GAUGE, "certificates",
                     "Certificates in use, including CAs, that [expire soon](security.md#certificate-expiry)"),

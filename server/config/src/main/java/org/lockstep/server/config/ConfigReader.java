@@ -359,6 +359,8 @@ final class ConfigReader {
             source.warnings().add("eventJournalBytes does not fit into the heap of " + (heap >> 20) + " MB; using "
                     + journalBytesMax + ". Lower it or raise the heap");
         }
+        // That setting guards against missed events, which it can notice only in a replay.
+        source.value(Setting.EVENT_REPLAY, Setting.EVENT_REPLAY.form, source.flag(Setting.EXPIRE_ON_EVENT_GAP));
         if (heap < RemovalBudget.MIN_HEAP_BYTES && (Boolean) source.value(Setting.KEEPER_EXTENSIONS)) {
             source.warnings().add("keeperExtensions needs a heap of at least " + (RemovalBudget.MIN_HEAP_BYTES >> 20)
                     + " MB, but it is " + (heap >> 20) + " MB. As a voter, this server keeps them from being turned on."

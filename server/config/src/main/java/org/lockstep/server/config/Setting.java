@@ -219,8 +219,8 @@ public enum Setting {
     EVENT_JOURNAL_BYTES(MEMORY, "eventJournalBytes", bytes(0, 1L << 30), "8m", AT_ONCE,
         "Size of the journal for event replay, `restart --keep-clients` and `lockstep history`, at most 20% of the heap. 0 turns it off."
             + " [Replicated](ensemble.md#replicated-settings)"),
-    EVENT_REPLAY(MEMORY, "eventReplay", either("true", "false"), "true", AT_ONCE,
-        "Send a reconnecting client the [events that it missed](compatibility.md#persistent-watches-after-a-reconnect)."
+    EVENT_REPLAY(MEMORY, "eventReplay", either("true", "false"), "false, unless `expireOnEventGap` is set", AT_ONCE,
+        "Send a reconnecting client the [events that it missed](compatibility.md#persistent-watches-after-a-reconnect), some of them twice."
             + " Give all servers the same value"),
     EXPIRE_ON_EVENT_GAP(MEMORY, "expireOnEventGap", isTrue(), "false", AT_ONCE,
         "Expire a session whose replay cannot send all the events that it may have missed, repeats included"),

@@ -370,6 +370,14 @@ class ServerConfigTest {
     }
 
     @Test
+    void eventsAreReplayedOnlyOnRequest() throws ConfigException {
+        assertFalse(read().eventReplay());
+        assertTrue(read("eventReplay=true").eventReplay());
+        assertTrue(read("expireOnEventGap=true").eventReplay());
+        assertFalse(read("expireOnEventGap=true", "eventReplay=false").eventReplay());
+    }
+
+    @Test
     void relativeDirectoriesStartFromHome() throws ConfigException {
         system.setProperty(ConfigReader.HOME_PROPERTY, "/opt/lockstep");
         assertEquals(Path.of("/opt/lockstep/data"), read("dataDir=./data").dataDir());

@@ -26,7 +26,7 @@ public record ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watch
     public static final ClientLimits DEFAULTS = of(64, 1000, DEFAULT_BYTES, DEFAULT_BYTES);
 
     public ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watches, HeapShare keptPaths) {
-        this(maxIdentities, maxAclEntries, watches, keptPaths, true, false, MultiReadLimits.DEFAULTS);
+        this(maxIdentities, maxAclEntries, watches, keptPaths, false, false, MultiReadLimits.DEFAULTS);
     }
 
     public ClientLimits withEventReplay(boolean isOn, boolean expiresOnGap) {

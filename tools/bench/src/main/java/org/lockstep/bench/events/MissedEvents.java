@@ -39,7 +39,7 @@ public final class MissedEvents {
     }
 
     public static void measure(Contender contender) throws IOException {
-        try (Service service = contender.start()) {
+        try (Service service = contender.start(server -> server.set("eventReplay", "true"))) {
             String connectString = service.ensemble().connectString();
             MissedEvents trial = new MissedEvents(new ZooKeeper(connectString, SESSION_TIMEOUT_MILLIS, event -> {}));
             try {
