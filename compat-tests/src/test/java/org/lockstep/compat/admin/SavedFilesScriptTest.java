@@ -104,7 +104,7 @@ class SavedFilesScriptTest {
         assertEquals(0, install.code(), install.toString());
         Run stop;
         try {
-            Run start = shell("SERVER_JVMFLAGS=" + flags + " josé/bin/zkServer.sh start");
+            Run start = shell("cd josé && SERVER_JVMFLAGS=" + flags + " bin/zkServer.sh start");
             assertEquals("Starting zookeeper ... STARTED\n", start.out(), start.toString());
             ZooKeeper client = new ZooKeeper("127.0.0.1:" + port, (int) PATIENCE.toMillis(), event -> {});
             try {
@@ -113,9 +113,9 @@ class SavedFilesScriptTest {
                 client.close();
             }
             awaitSuccess("grep -q znode=/größe logs/zookeeper_audit.log && grep -q josé/conf logs/*.out");
-            awaitSuccess("test -f josé/" + dataDir + "/zookeeper_server.pid && josé/bin/zkServer.sh status");
+            awaitSuccess("cd josé && test -f " + dataDir + "/zookeeper_server.pid && bin/zkServer.sh status");
         } finally {
-            stop = shell("josé/bin/zkServer.sh stop");
+            stop = shell("cd josé && bin/zkServer.sh stop");
         }
         assertEquals("Stopping zookeeper ... STOPPED\n", stop.out());
     }

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -82,25 +83,25 @@ final class ConfigFile {
         return file;
     }
 
-    /** Reads a file. Relative data directories start at {@code home}. */
-    static ConfigFile read(Path path, Path home) throws ConfigException {
-        return read(path, home, Map.of());
+    /** Reads a file. {@code system} has the JVM's properties. */
+    static ConfigFile read(Path path, Properties system) throws ConfigException {
+        return read(path, system, Map.of());
     }
 
     /** Reads a file, but leaves the keys of {@code ignored} as they are written. Its values say why. */
-    static ConfigFile read(Path path, Path home, Map<String, String> ignored) throws ConfigException {
-        return read(path, home, ignored, ConfigSyntax.BadLines.REFUSE);
+    static ConfigFile read(Path path, Properties system, Map<String, String> ignored) throws ConfigException {
+        return read(path, system, ignored, ConfigSyntax.BadLines.REFUSE);
     }
 
     /** Reads a file, but a line that cannot be decoded is only one of the {@link #errors}. */
-    static ConfigFile readLeniently(Path path, Path home) throws ConfigException {
+    static ConfigFile readLeniently(Path path, Properties system) throws ConfigException {
         Map<String, String> skipped = new LinkedHashMap<>();
-        ConfigFile file = read(path, home, Map.of(), (key, e) -> skipped.put(key, String.valueOf(e.getMessage())));
+        ConfigFile file = read(path, system, Map.of(), (key, e) -> skipped.put(key, String.valueOf(e.getMessage())));
         file.errors.putAll(skipped);
         return file;
     }
 
-    private static ConfigFile read(Path path, Path home, Map<String, String> ignored, ConfigSyntax.BadLines badLines)
+    private static ConfigFile read(Path path, Properties system, Map<String, String> ignored, ConfigSyntax.BadLines badLines)
             throws ConfigException {
         byte[] bytes;
         String text;
@@ -117,7 +118,7 @@ final class ConfigFile {
         }
         ConfigFile file = new ConfigFile(path.toString());
         file.addAll(ConfigSyntax.parse(file.name, text, badLines), ignored);
-        file.keepPathsInUse(literalReadings(bytes), home);
+        file.keepPathsInUse(literalReadings(bytes), system);
         return file;
     }
 
@@ -234,8 +235,8 @@ final class ConfigFile {
         return readings;
     }
 
-    private void keepPathsInUse(List<Properties> readings, Path home) {
-        DirectoryChoice choice = new DirectoryChoice(home);
+    private void keepPathsInUse(List<Properties> readings, Properties system) throws ConfigException {
+        DirectoryChoice choice = new DirectoryChoice(system);
         String dataDir = Setting.DATA_DIR.key;
         String dataLogDir = Setting.DATA_LOG_DIR.key;
         if (values.containsKey(dataDir)) {
@@ -271,7 +272,14 @@ final class ConfigFile {
 
     private void chooseDirectory(String key, List<String> spellings, List<String> inUse, DirectoryChoice choice) {
         String intended = values.getProperty(key);
-        if (inUse.size() > 1) {
+        Optional<Path> overlooked = choice.dataInInstallation(spellings);
+        if (overlooked.isPresent()) {
+            errors.put(
+                    key,
+                    place(key) + ": " + key + "=" + intended + " means [" + choice.resolve(intended) + "], but ["
+                            + overlooked.get() + "] holds data. A relative path starts at the working directory, no"
+                            + " longer at the installation; give the absolute path of the directory that you want");
+        } else if (inUse.size() > 1) {
             errors.put(
                     key,
                     place(key) + ": " + key + " is ambiguous: both [" + choice.resolve(inUse.get(0)) + "] and ["
@@ -287,7 +295,7 @@ final class ConfigFile {
                     place(key) + ": " + key + "=" + intended + " starts with a quote that does not enclose the whole"
                             + " value; remove the quotes");
         } else if (inUse.isEmpty()) {
-            // Read literally, a quoted path is relative, so its data lies below an installation that is unknown here.
+            // Read literally, a quoted path is relative, so its data lies below a directory that is unknown here.
             spellings.stream()
                     .filter(ConfigSyntax::startsWithQuote)
                     .findFirst()

@@ -22,7 +22,7 @@ public final class ConfigQuery {
 
     /** Returns the settings of a file without validating them, so the file may belong to another machine. */
     public static Properties values(Path file) throws ConfigException {
-        return ConfigFile.read(file, ConfigReader.home(System.getProperties())).values();
+        return ConfigFile.read(file, System.getProperties()).values();
     }
 
     private static String answer(List<String> arguments) throws ConfigException {
@@ -35,7 +35,7 @@ public final class ConfigQuery {
 
     /** A bad edit of another line must not keep the scripts from finding and stopping a running server. */
     static ConfigFile read(String file) throws ConfigException {
-        return ConfigFile.readLeniently(ConfigReader.path(file), ConfigReader.home(System.getProperties()));
+        return ConfigFile.readLeniently(ConfigReader.path(file), System.getProperties());
     }
 
     /** Like {@link #value}, but makes a relative path absolute. */
@@ -44,11 +44,7 @@ public final class ConfigQuery {
         if (value.isEmpty()) {
             return value;
         }
-        Path home = ConfigReader.home(System.getProperties());
-        return home.resolve(ConfigReader.path(value))
-                .toAbsolutePath()
-                .normalize()
-                .toString();
+        return ConfigReader.path(value).toAbsolutePath().normalize().toString();
     }
 
     static String value(ConfigFile file, String key) throws ConfigException {

@@ -21,7 +21,7 @@ import org.lockstep.wire.MemoryShare;
 
 /** Turns properties into a {@link ServerConfig}: every default, range and contradiction is here. */
 final class ConfigReader {
-    /** Names the directory that relative data directories start from; the start scripts set it to the installation. */
+    /** The start scripts set it to the installation. */
     static final String HOME_PROPERTY = "lockstep.home";
 
     private final ConfigSource source;
@@ -38,7 +38,7 @@ final class ConfigReader {
         Map<String, String> ignored = new HashMap<>();
         ConfigException first = null;
         while (true) {
-            ConfigFile zooCfg = ConfigFile.read(file, home(system), ignored);
+            ConfigFile zooCfg = ConfigFile.read(file, system, ignored);
             try {
                 return read(zooCfg, file, system);
             } catch (ConfigException refusal) {
@@ -59,12 +59,11 @@ final class ConfigReader {
     private static ServerConfig read(ConfigFile zooCfg, Path path, Properties system) throws ConfigException {
         ConfigSource source = new ConfigSource(zooCfg.name(), new Properties(), system);
         source.setPath(path);
-        merge(source, zooCfg, home(system));
+        merge(source, zooCfg, system);
         return new ConfigReader(source, system).read();
     }
 
-    /** Where relative data directories start. */
-    static Path home(Properties system) throws ConfigException {
+    private static Path home(Properties system) throws ConfigException {
         return path(system.getProperty(HOME_PROPERTY, "."));
     }
 
@@ -87,7 +86,7 @@ final class ConfigReader {
     }
 
     /** ZooKeeper moves server lines to a file of their own when reconfiguration is on, and then forbids them in zoo.cfg. */
-    private static void merge(ConfigSource source, ConfigFile zooCfg, Path home) throws ConfigException {
+    private static void merge(ConfigSource source, ConfigFile zooCfg, Properties system) throws ConfigException {
         source.addMessagesOf(zooCfg);
         String dynamicFile = zooCfg.values().getProperty("dynamicConfigFile");
         for (String key : zooCfg.values().stringPropertyNames()) {
@@ -105,7 +104,7 @@ final class ConfigReader {
         if (Files.notExists(dynamicPath)) {
             throw source.bad("dynamicConfigFile", dynamicFile, "does not exist", "give the file that has the server.N lines");
         }
-        ConfigFile dynamic = ConfigFile.read(dynamicPath, home);
+        ConfigFile dynamic = ConfigFile.read(dynamicPath, system);
         source.addMessagesOf(dynamic);
         if (dynamic.values().stringPropertyNames().stream().noneMatch(ServerLines::isServerKey)) {
             String problem = dynamic.name() + ": the dynamic configuration file has no server.N line";
@@ -248,7 +247,7 @@ final class ConfigReader {
             }
             return absent;
         }
-        return home(system).resolve(source.path(key, value)).toAbsolutePath().normalize();
+        return new DirectoryChoice(system).resolve(source.path(key, value).toString());
     }
 
     private List<Path> authProviderPath() throws ConfigException {

@@ -5,10 +5,12 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,16 +20,32 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class DirectoryChoice {
-    private final Path home;
+    private static final String DATA = "{lockstep-[0-9],version-2}";
 
-    /** Relative paths start at {@code home}. */
-    DirectoryChoice(Path home) {
-        this.home = home;
+    private final Path workingDirectory;
+    private final Path installation;
+
+    /** @param system the JVM's properties, which name the working directory and the installation */
+    DirectoryChoice(Properties system) throws ConfigException {
+        String working = system.getProperty("user.dir", ".");
+        workingDirectory = ConfigReader.path(working);
+        installation = ConfigReader.path(system.getProperty(ConfigReader.HOME_PROPERTY, working));
+    }
+
+    /**
+     * Returns the directory with data that a relative spelling names if it starts at the installation, as it did up to
+     * release 0.9.0. Empty if there is none, or if the working directory leads there too.
+     */
+    Optional<Path> dataInInstallation(List<String> spellings) {
+        Set<Path> reached = matching(workingDirectory, spellings, directory -> true).keySet();
+        return matching(installation, spellings, directory -> contains(directory, DATA)).keySet().stream()
+                .filter(directory -> !reached.contains(directory))
+                .findFirst();
     }
 
     /** Returns the spellings of dataDir that hold data. If none does, returns the first that has a myid file. */
     List<String> withData(List<String> spellings) {
-        List<String> found = matching(spellings, directory -> contains(directory, "{lockstep-[0-9],version-2}"));
+        List<String> found = matching(spellings, directory -> contains(directory, DATA));
         if (!found.isEmpty()) {
             return found;
         }
@@ -44,17 +62,21 @@ final class DirectoryChoice {
                 : found;
     }
 
-    /** Returns the absolute path, for messages. */
+    /** Returns the absolute path. As in ZooKeeper, a relative one starts at the working directory. */
     Path resolve(String spelling) {
-        return home.resolve(spelling).toAbsolutePath().normalize();
+        return workingDirectory.resolve(spelling).toAbsolutePath().normalize();
     }
 
-    /** Spellings that lead to the same directory count once. */
     private List<String> matching(List<String> spellings, Predicate<Path> test) {
+        return List.copyOf(matching(workingDirectory, spellings, test).values());
+    }
+
+    /** Returns the first spelling of each directory that passes the test. */
+    private static Map<Path, String> matching(Path base, List<String> spellings, Predicate<Path> test) {
         Map<Path, String> found = new LinkedHashMap<>();
         for (String spelling : spellings) {
             try {
-                Path directory = resolve(spelling).toRealPath();
+                Path directory = base.resolve(spelling).normalize().toRealPath();
                 if (!spelling.isEmpty() && test.test(directory)) {
                     found.putIfAbsent(directory, spelling);
                 }
@@ -62,7 +84,7 @@ final class DirectoryChoice {
                 // Nothing is stored under this spelling.
             }
         }
-        return new ArrayList<>(found.values());
+        return found;
     }
 
     private static boolean contains(Path directory, String glob) {

@@ -220,7 +220,7 @@ public final class ServerConfig {
         return ((List<?>) values.get(setting)).stream().map(Object::toString).toList();
     }
 
-    /** Where the state goes: absolute. A relative dataDir starts at {@code -Dlockstep.home}, else at the current directory. */
+    /** Where the state goes: absolute. A relative dataDir starts at the working directory. */
     public Path dataDir() {
         return (Path) values.get(Setting.DATA_DIR);
     }

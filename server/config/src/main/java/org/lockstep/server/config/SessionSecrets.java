@@ -62,8 +62,7 @@ public record SessionSecrets(
     private static Properties currentKeys(ServerConfig running, Properties flags) throws ConfigException {
         MembersFile beside = running.ensemble().membersFile();
         if (beside != null && Files.isRegularFile(beside.zooCfg()) && Files.isReadable(beside.zooCfg())) {
-            return ConfigFile.readLeniently(beside.zooCfg(), ConfigReader.home(flags))
-                    .values();
+            return ConfigFile.readLeniently(beside.zooCfg(), flags).values();
         }
         Properties keys = new Properties();
         for (Setting setting : List.of(

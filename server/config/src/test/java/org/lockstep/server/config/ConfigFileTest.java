@@ -164,6 +164,31 @@ class ConfigFileTest {
     }
 
     @Test
+    void aRelativeDataDirFindsZooKeepersData() throws Exception {
+        create("data/version-2/snapshot.0");
+        assertEquals(home.resolve("data"), read("dataDir=./data").dataDir());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dataDir=data", "dataDir=\"data\"", "dataLogDir=data"})
+    void dataBelowTheInstallationIsNotOverlooked(String line) throws Exception {
+        String written = line.split("=")[1];
+        create("installation/" + written + "/lockstep-3/log.mdb");
+        create("data/version-2/snapshot.0");
+        String error = line.startsWith("dataDir") ? error(line) : error("dataDir=x", line);
+        assertTrue(error.contains("means [" + home.resolve("data") + "]"), error);
+        assertTrue(error.contains("[" + home.resolve("installation").resolve(written) + "] holds data"), error);
+        assertEquals(home.resolve("data"), read("dataDir=" + home.resolve("data")).dataDir());
+    }
+
+    @Test
+    void aServerThatStartsInItsInstallationKeepsItsData() throws Exception {
+        create("data/lockstep-3/log.mdb");
+        Files.createSymbolicLink(home.resolve("installation"), home);
+        assertEquals(home.resolve("data"), read("dataDir=data").dataDir());
+    }
+
+    @Test
     void theExactKeyTakesPrecedence() throws Exception {
         ServerConfig config = read("dataDir=x", "datadir=y");
         assertEquals(home.resolve("x"), config.dataDir());
@@ -198,7 +223,8 @@ class ConfigFileTest {
 
     private ServerConfig read(Path file) throws ConfigException {
         Properties system = new Properties();
-        system.setProperty(ConfigReader.HOME_PROPERTY, home.toString());
+        system.setProperty("user.dir", home.toString());
+        system.setProperty(ConfigReader.HOME_PROPERTY, home.resolve("installation").toString());
         return ConfigReader.readFile(file, system);
     }
 

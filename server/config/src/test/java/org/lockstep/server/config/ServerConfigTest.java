@@ -378,11 +378,9 @@ class ServerConfigTest {
     }
 
     @Test
-    void relativeDirectoriesStartFromHome() throws ConfigException {
+    void relativeDirectoriesStartAtTheWorkingDirectory() throws ConfigException {
         system.setProperty(ConfigReader.HOME_PROPERTY, "/opt/lockstep");
-        assertEquals(Path.of("/opt/lockstep/data"), read("dataDir=./data").dataDir());
-        system.remove(ConfigReader.HOME_PROPERTY);
-        assertEquals(Path.of("data").toAbsolutePath(), read("dataDir=data").dataDir());
+        assertEquals(Path.of("data").toAbsolutePath(), read("dataDir=./data").dataDir());
     }
 
     @Test
