@@ -236,7 +236,7 @@ final class ConfigFile {
     }
 
     private void keepPathsInUse(List<Properties> readings, Properties system) throws ConfigException {
-        DirectoryChoice choice = new DirectoryChoice(system);
+        DirectoryChoice choice = new DirectoryChoice(name, system);
         String dataDir = Setting.DATA_DIR.key;
         String dataLogDir = Setting.DATA_LOG_DIR.key;
         if (values.containsKey(dataDir)) {

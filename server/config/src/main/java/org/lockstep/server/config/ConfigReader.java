@@ -247,7 +247,7 @@ final class ConfigReader {
             }
             return absent;
         }
-        return new DirectoryChoice(system).resolve(source.path(key, value).toString());
+        return new DirectoryChoice(source.name(), system).resolve(source.path(key, value).toString());
     }
 
     private List<Path> authProviderPath() throws ConfigException {

@@ -25,11 +25,15 @@ final class DirectoryChoice {
     private final Path workingDirectory;
     private final Path installation;
 
-    /** @param system the JVM's properties, which name the working directory and the installation */
-    DirectoryChoice(Properties system) throws ConfigException {
+    /**
+     * @param file the name of the configuration file
+     * @param system the JVM's properties, which name the working directory and the installation
+     */
+    DirectoryChoice(String file, Properties system) throws ConfigException {
         String working = system.getProperty("user.dir", ".");
-        workingDirectory = ConfigReader.path(working);
         installation = ConfigReader.path(system.getProperty(ConfigReader.HOME_PROPERTY, working));
+        // The scripts fall back to the sample, and must then find the same data wherever they are called.
+        workingDirectory = file.endsWith("/zoo_sample.cfg") ? installation : ConfigReader.path(working);
     }
 
     /**

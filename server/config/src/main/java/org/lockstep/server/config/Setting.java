@@ -36,7 +36,7 @@ import java.util.List;
  */
 public enum Setting {
     DATA_DIR(DATA, "dataDir", text("a directory").in(FILE), "required", RESTART,
-        "Holds the state, in `lockstep-3/`. A relative path starts at the working directory"),
+        "Holds the state, in `lockstep-3/`. A relative path starts at the working directory, but in `zoo_sample.cfg` at the installation"),
     DATA_LOG_DIR(DATA, "dataLogDir", text("a directory").in(FILE), "`dataDir`", RESTART,
         "Holds the log, in `lockstep-3/`. A separate disk speeds up fsyncs. To change it, stop the server and move"
             + " `log.mdb` and `tail.*`"),

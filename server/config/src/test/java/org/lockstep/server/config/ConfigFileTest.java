@@ -182,6 +182,13 @@ class ConfigFileTest {
     }
 
     @Test
+    void theSampleKeepsItsDataInTheInstallation() throws Exception {
+        create("installation/data/lockstep-3/log.mdb");
+        Path sample = Files.writeString(home.resolve("zoo_sample.cfg"), "clientPort=2181\ndataDir=./data\n");
+        assertEquals(home.resolve("installation/data"), read(sample).dataDir());
+    }
+
+    @Test
     void aServerThatStartsInItsInstallationKeepsItsData() throws Exception {
         create("data/lockstep-3/log.mdb");
         Files.createSymbolicLink(home.resolve("installation"), home);
