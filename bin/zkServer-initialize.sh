@@ -88,6 +88,7 @@ fi
 rm -f "$ZOOCFG.members" || echo "Warning: cannot delete $ZOOCFG.members; the server may wait for its previous ensemble." >&2
 # shellcheck disable=SC2174  # only these are private, not their parents
 mkdir -p -m 700 "$data" "${log:-$data}" || die 1 "Error: cannot create the directories that $ZOOCFG names."
+touch "$data/initialize" || die 1 "Error: cannot create $data/initialize."
 if [[ -n $MYID ]]; then
     echo "$MYID" >"$data/myid" || die 1 "Error: cannot write $data/myid."
     echo "Using myid of $MYID"

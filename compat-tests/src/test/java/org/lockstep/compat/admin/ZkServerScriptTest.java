@@ -302,6 +302,7 @@ class ZkServerScriptTest {
         Run first = initialize.run("--myid=3", file);
         assertEquals(0, first.code(), first.toString());
         assertEquals("3\n", Files.readString(pidFile.resolveSibling("myid")));
+        assertTrue(Files.exists(pidFile.resolveSibling("initialize")));
         Path data = Files.createDirectory(pidFile.resolveSibling("lockstep-3"));
         Run again = initialize.run("--myid=4", file);
         assertEquals(1, again.code());

@@ -49,6 +49,7 @@ final class ServerPlatform implements Platform {
     private final SecureRandom random = new SecureRandom();
     private final FileWatch.RecentDeletions deletions;
     private final @Nullable Path myIdFile;
+    private final InitializeFile initializeFile;
     private Runnable reopen = () -> {};
     private volatile @Nullable LmdbStorage storage;
     private volatile @Nullable PeerPort peerPort;
@@ -64,6 +65,7 @@ final class ServerPlatform implements Platform {
         this.isFirstOpening = isFirstOpening;
         this.deletions = isFirstOpening ? new FileWatch.RecentDeletions() : host.platform().deletions;
         this.myIdFile = isFirstOpening ? findMyId(config) : host.platform().myIdFile;
+        this.initializeFile = new InitializeFile(config.dataDir());
         if (!config.dataDirAutocreate() && !Files.isDirectory(config.dataDir())) {
             throw new StartException(
                     ExitCode.UNABLE_TO_ACCESS_DATADIR,
@@ -144,6 +146,16 @@ final class ServerPlatform implements Platform {
     @Override
     public void setReopener(Runnable reopener) {
         reopen = reopener;
+    }
+
+    @Override
+    public boolean mayStartEmpty() {
+        return config.dbAutocreate() || initializeFile.exists();
+    }
+
+    @Override
+    public void viewDecided() {
+        initializeFile.delete();
     }
 
     @Override

@@ -87,6 +87,9 @@ final class DiskRepair {
         Position applied = slots.position();
         MemberId self = membership.newSelf(storage);
         requireStart(self, log.recovered(), applied);
+        if (state.lastZxid() == 0 && log.recovered().decided() == null && !platform.mayStartEmpty()) {
+            membership.forbidFounding();
+        }
         ownership.claim(log.recovered());
         requireSameHistory(slots, log.recovered().decided());
         int formerId = new StandaloneGrowth(self).formerId(log);

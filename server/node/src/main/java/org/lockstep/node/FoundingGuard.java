@@ -38,15 +38,15 @@ final class FoundingGuard {
     private final EnsembleConfig configured;
     private final @Nullable Members remembered;
     private final String rememberedIn;
-    private final boolean hasJoined;
+    private final boolean mayOnlyJoin;
     private boolean warned;
 
-    /** @param hasJoined this disk has already met its ensemble, and never founds another */
-    FoundingGuard(EnsembleConfig configured, MembershipFiles files, boolean hasJoined) {
+    /** @param mayOnlyJoin this disk has already met its ensemble, or may not start a new one */
+    FoundingGuard(EnsembleConfig configured, MembershipFiles files, boolean mayOnlyJoin) {
         this.configured = configured;
         this.remembered = files.remembered();
         this.rememberedIn = files.rememberedIn();
-        this.hasJoined = hasJoined;
+        this.mayOnlyJoin = mayOnlyJoin;
     }
 
     boolean remembersOthers() {
@@ -95,7 +95,7 @@ final class FoundingGuard {
         List<Integer> voterIds = configured.voterIds();
         boolean allPresent =
                 voterIds.size() >= VOTERS_WITHOUT_WAIT && voterIds.stream().allMatch(present::test);
-        return !hasJoined && (waited || allPresent) && (remembered == null || hasMajority(remembered, present));
+        return !mayOnlyJoin && (waited || allPresent) && (remembered == null || hasMajority(remembered, present));
     }
 
     private static boolean hasMajority(Members members, IntPredicate present) {

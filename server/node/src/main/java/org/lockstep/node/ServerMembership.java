@@ -66,6 +66,7 @@ final class ServerMembership {
     private boolean joined;
 
     private @Nullable FoundingGuard guard;
+    private boolean mayOnlyJoin;
 
     /**
      * @param latest the configured list, or a later one from the previous opening
@@ -282,6 +283,18 @@ final class ServerMembership {
         }
     }
 
+    /** Keeps a server without data from starting a new tree. One that has no ensemble to join is refused. */
+    void forbidFounding() {
+        String problem = "dataDir " + config.dataDir() + " holds no data, and db.autocreate=false";
+        String remedy = "If the data is on a volume, mount it. To start with an empty tree, run zkServer-initialize.sh"
+                + " --force, or create the file " + config.dataDir().resolve("initialize");
+        if (alone) {
+            throw StartRefusedException.foreign(problem + ". " + remedy);
+        }
+        LOG.warn("{}: waiting to join an ensemble that has data. {}, and restart this server", problem, remedy);
+        mayOnlyJoin = true;
+    }
+
     /** Null unless this server has an empty disk and has not seen a view yet. */
     @Nullable
     FoundingGuard guard() {
@@ -296,6 +309,7 @@ final class ServerMembership {
     boolean viewDecided(ViewRecord view, MemberId self) {
         boolean wasEmpty = guard != null;
         guard = null;
+        platform.viewDecided();
         trusted.consider(view);
         List<Integer> voterIds = view.voters().stream().map(Voter::serverId).toList();
         files.remember(voterIds.equals(List.of(configured.myId())) ? null : membersOf(view, voterIds));
@@ -375,8 +389,8 @@ final class ServerMembership {
         guard = null;
         if (found.decided() == null
                 && found.applied().position().equals(Position.START)
-                && configured.bootstrapWaitMillis() > 0) {
-            guard = new FoundingGuard(configured, files, joined);
+                && (configured.bootstrapWaitMillis() > 0 || mayOnlyJoin)) {
+            guard = new FoundingGuard(configured, files, joined || mayOnlyJoin);
             guard.prepare(core, trusted);
         }
         return core;

@@ -3,33 +3,45 @@ package org.lockstep.server.config;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** ZooKeeper's keys that Lockstep ignores, although they change who gets in or whether servers meet. */
+/**
+ * ZooKeeper's keys that Lockstep does not implement, although they make a difference. A server does not start if
+ * ignoring one could admit somebody or lose data. Otherwise it warns.
+ */
 @NullMarked
 final class IgnoredKeys {
     /** @param matters whether the value makes a difference in this configuration */
     private record Key(String name, BiPredicate<ConfigSource, String> matters, String consequence) {}
 
-    private static final List<Key> KEYS = List.of(
+    private static final List<Key> REFUSED = List.of(
+            new Key(
+                    "IPAuthenticationProvider.usexforwardedfor",
+                    (source, value) -> Boolean.parseBoolean(value) && isOn(source, Setting.ADMIN_ENABLED),
+                    "callers of the admin server would get the rights of their proxy's address; remove the key, and"
+                            + " give them a digest password"),
+            new Key(
+                    "serverCnxnFactory",
+                    (source, value) -> !value.isEmpty() && !value.startsWith("org.apache.zookeeper.server."),
+                    "that class cannot be loaded, so clients that it refuses could connect; remove the key, and use"
+                            + " an authentication provider or a firewall"),
+            new Key(
+                    "emulate353TTLNodes",
+                    (source, value) -> Boolean.parseBoolean(value),
+                    "TTL nodes that ZooKeeper 3.5.3 has created would not be recognized as such; create them again,"
+                            + " and remove the key"));
+
+    private static final List<Key> WARNED = List.of(
             new Key(
                     "letAnySaslUserDoX",
                     (source, value) -> !value.isEmpty(),
                     "an ACL entry for that SASL name admits only that user, not every SASL user; list the users in"
                             + " those ACLs"),
             new Key(
-                    "IPAuthenticationProvider.usexforwardedfor",
-                    (source, value) -> Boolean.parseBoolean(value),
-                    "the admin server takes no address from X-Forwarded-For, so callers behind a proxy need a digest"
-                            + " password"),
-            new Key(
                     "admin.rateLimiterIntervalInMS",
                     (source, value) -> true,
                     "the admin server does not limit how often a caller takes a snapshot or restores one"),
-            new Key(
-                    "serverCnxnFactory",
-                    (source, value) -> !value.isEmpty() && !value.startsWith("org.apache.zookeeper.server."),
-                    "that class is not loaded, so clients that it would refuse can connect"),
             new Key(
                     "leaderServes",
                     (source, value) -> value.equals("no") && isEnsemble(source),
@@ -57,15 +69,6 @@ final class IgnoredKeys {
                     "oraclePath",
                     (source, value) -> !value.isEmpty(),
                     "one of two voters cannot serve alone; add a third voter"),
-            new Key(
-                    "db.autocreate",
-                    (source, value) -> !Boolean.parseBoolean(value),
-                    "servers that all have empty data directories start a new ensemble without an initialize file;"
-                            + " datadir.autocreate=false stops a server whose directory is missing"),
-            new Key(
-                    "emulate353TTLNodes",
-                    (source, value) -> Boolean.parseBoolean(value),
-                    "TTL nodes that ZooKeeper 3.5.3 has created are not recognized as such; create them again"),
             separateStore("ssl.", "client.", "keyStore"),
             separateStore("ssl.", "server.", "trustStore"),
             separateStore("ssl.quorum.", "client.", "keyStore"),
@@ -81,15 +84,24 @@ final class IgnoredKeys {
     }
 
     static boolean has(String key) {
-        return KEYS.stream().anyMatch(each -> each.name().equals(key));
+        return Stream.concat(REFUSED.stream(), WARNED.stream()).anyMatch(each -> each.name().equals(key));
     }
 
     /** Empty if ignoring {@code key} makes no difference here. */
     static Optional<String> warning(ConfigSource source, String key) {
+        return message(WARNED, source, key, "is ignored");
+    }
+
+    /** Empty if the server may start without obeying {@code key}. */
+    static Optional<String> refusal(ConfigSource source, String key) {
+        return message(REFUSED, source, key, "is not supported");
+    }
+
+    private static Optional<String> message(List<Key> keys, ConfigSource source, String key, String verdict) {
         String value = source.given(key);
-        return KEYS.stream()
+        return keys.stream()
                 .filter(each -> each.name().equals(key) && each.matters().test(source, value))
-                .map(each -> source.place(key) + ": " + key + "=" + value + " is ignored: " + each.consequence())
+                .map(each -> source.place(key) + ": " + key + "=" + value + " " + verdict + ": " + each.consequence())
                 .findFirst();
     }
 

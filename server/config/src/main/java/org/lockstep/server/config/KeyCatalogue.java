@@ -81,6 +81,7 @@ final class KeyCatalogue {
     private boolean isKnown(ConfigSource source, String key, String shown) {
         Setting setting = KeySpelling.setting(key);
         if (IgnoredKeys.has(key)) {
+            IgnoredKeys.refusal(source, key).ifPresent(reason -> source.refuse(new ConfigException(reason)));
             IgnoredKeys.warning(source, key).ifPresentOrElse(consequences::add, () -> noEffect.add(shown));
         } else if (matches(NO_EFFECT, key) || NO_SUCH_THROTTLE.contains(key)
                 || setting != null && setting.key.equals(key) && UNREAD_IF_OFF.contains(setting.section)) {

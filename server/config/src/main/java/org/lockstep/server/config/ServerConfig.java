@@ -235,6 +235,10 @@ public final class ServerConfig {
         return (Boolean) values.get(Setting.DATA_DIR_AUTOCREATE);
     }
 
+    public boolean dbAutocreate() {
+        return (Boolean) values.get(Setting.DB_AUTOCREATE);
+    }
+
     /** TCP port for clients; 0 asks the system for a free one, {@link #NO_PORT} is none: all must speak TLS. */
     public int clientPort() {
         return (Integer) values.get(Setting.CLIENT_PORT);

@@ -41,6 +41,8 @@ public enum Setting {
         "Holds the log, in `lockstep-3/`. A separate disk speeds up fsyncs. To change it, stop the server and move"
             + " `log.mdb` and `tail.*`"),
     DATA_DIR_AUTOCREATE(DATA, "datadir.autocreate", isTrue(), "true", RESTART, "Create missing data directories"),
+    DB_AUTOCREATE(DATA, "db.autocreate", isTrue(), "true", RESTART,
+        "`false`: an [empty server](disks.md#empty-servers) starts a new tree only if `dataDir` has a file named `initialize`"),
     TRUST_EMPTY_SNAPSHOT(DATA, "snapshot.trust.empty", isTrue(), "false", RESTART,
         "Let a [takeover](../tasks/migration.md) use ZooKeeper's logs without a snapshot, even if they begin in a later epoch"),
 

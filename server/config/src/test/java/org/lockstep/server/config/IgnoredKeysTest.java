@@ -1,6 +1,7 @@
 package org.lockstep.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,18 +49,14 @@ class IgnoredKeysTest {
     @ParameterizedTest
     @CsvSource({
         "letAnySaslUserDoX, anyone, not every SASL user",
-        "IPAuthenticationProvider.usexforwardedfor, true, callers behind a proxy",
         "ssl.server.trustStore.location, /etc/clients.pem, both ends of a connection use ssl.trustStore",
         "admin.rateLimiterIntervalInMS, 1000, does not limit",
-        "serverCnxnFactory, com.example.Firewall, clients that it would refuse can connect",
         "leaderServes, no, every server accepts clients",
         "ssl.quorum.allowReverseDnsLookup, true, servers do not connect unless",
         "ssl.quorum.clientHostnameVerification, false, a connecting server is refused",
         "kinit, /usr/bin/kinit, a ticket cache is not renewed",
         "observerMasterPort, 2191, that port stays closed",
         "oraclePath, /oracle, cannot serve alone",
-        "db.autocreate, false, start a new ensemble",
-        "emulate353TTLNodes, true, are not recognized",
         "quorum.auth.serverRequiresSasl, true, unknown",
         "ssl.trustStore.path, /ca.pem, unknown",
         "kerberos.removeRealm, true, unknown",
@@ -75,8 +73,24 @@ class IgnoredKeysTest {
 
     @ParameterizedTest
     @CsvSource({
+        "IPAuthenticationProvider.usexforwardedfor, true",
+        "serverCnxnFactory, com.example.Firewall",
+        "emulate353TTLNodes, true"
+    })
+    void aGuardThatCannotBeObeyedStopsTheStart(String key, String value) {
+        for (Executable start : List.<Executable>of(
+                () -> read(of(key, value), new Properties()),
+                () -> read(new Properties(), of("zookeeper." + key, value)))) {
+            String refusal = assertThrows(ConfigException.class, start).getMessage();
+            assertTrue(refusal.contains(key + "=" + value + " is not supported: "), refusal);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "leaderServes, yes",
-        "db.autocreate, true",
+        "emulate353TTLNodes, false",
+        "IPAuthenticationProvider.usexforwardedfor, false",
         "ssl.quorum.allowReverseDnsLookup, false",
         "ssl.quorum.clientHostnameVerification, true",
         "serverCnxnFactory, org.apache.zookeeper.server.NettyServerCnxnFactory",

@@ -29,6 +29,14 @@ public interface Platform {
     /** @param reopen closes this opening as a planned stop does, and begins another. Any thread; returns at once */
     default void setReopener(Runnable reopen) {}
 
+    /** Whether a server without any data may start a new tree. It may always join one. */
+    default boolean mayStartEmpty() {
+        return true;
+    }
+
+    /** This server knows a view, so it has no further use for a permission to start empty. On the main event loop. */
+    default void viewDecided() {}
+
     /** Can be read before the storage is open. */
     OwnerRecord owner();
 
