@@ -68,20 +68,9 @@ final class IgnoredKeys {
             new Key(
                     "oraclePath",
                     (source, value) -> !value.isEmpty(),
-                    "one of two voters cannot serve alone; add a third voter"),
-            separateStore("ssl.", "client.", "keyStore"),
-            separateStore("ssl.", "server.", "trustStore"),
-            separateStore("ssl.quorum.", "client.", "keyStore"),
-            separateStore("ssl.quorum.", "server.", "trustStore"));
+                    "one of two voters cannot serve alone; add a third voter"));
 
     private IgnoredKeys() {}
-
-    private static Key separateStore(String prefix, String end, String store) {
-        return new Key(
-                prefix + end + store + ".location",
-                (source, value) -> !value.isEmpty(),
-                "both ends of a connection use " + prefix + store + ", whose certificates decide who can connect");
-    }
 
     static boolean has(String key) {
         return Stream.concat(REFUSED.stream(), WARNED.stream()).anyMatch(each -> each.name().equals(key));

@@ -27,6 +27,7 @@ final class KeyCatalogue {
         "syncSnapshot.", "follower.", "learnerAsyncSending", "intBufferStartingSizeBytes",
         // Keys for security are listed one by one, so that a misspelled one is reported.
         "ssl.handshakeDetectionTimeoutMillis", "ssl.quorum.handshakeDetectionTimeoutMillis", "ssl.quorum.authProvider",
+        "ssl.client.keyStore.", // a server is never a client of a client port
         "kerberos.minReLoginTimeMs", "kerberos.shutdownTimeoutMs", "requireKerberosConfig", "sasl.client", "sasl.client.",
         "sasl.clientconfig", "IPAuthenticationProvider.skipxforwardedfor");
 

@@ -140,6 +140,13 @@ public enum Setting {
         "Trust store password"),
     TRUST_STORE_PASSWORD_PATH(TLS, "ssl.trustStore.passwordPath", text("a file"), "–", AT_ONCE,
         "File containing the trust store password"),
+    SERVER_TRUST_STORE(TLS, "ssl.server.trustStore.location", text("a file"), "–", AT_ONCE,
+        "Verifies clients instead of `ssl.trustStore`"),
+    SERVER_TRUST_STORE_TYPE(TLS, "ssl.server.trustStore.type", text("PEM, JKS, PKCS12, BCFKS"), "by extension", AT_ONCE,
+        "Its format"),
+    SERVER_TRUST_STORE_PASSWORD(TLS, "ssl.server.trustStore.password", text("a password"), "–", AT_ONCE, "Its password"),
+    SERVER_TRUST_STORE_PASSWORD_PATH(TLS, "ssl.server.trustStore.passwordPath", text("a file"), "–", AT_ONCE,
+        "File containing that password"),
     CLIENT_AUTH(TLS, "ssl.clientAuth", text("need, want, none"), "need", AT_ONCE,
         "Whether clients need a certificate"),
     PROTOCOLS(TLS, "ssl.enabledProtocols", text("comma-separated"), "TLSv1.3,TLSv1.2", AT_ONCE,
@@ -433,6 +440,20 @@ public enum Setting {
         "Trust store password, if any"),
     QUORUM_TRUST_STORE_PASSWORD_PATH(PEER_TLS, "ssl.quorum.trustStore.passwordPath", text("a file"), "–", AT_ONCE,
         "File containing the trust store password"),
+    QUORUM_SERVER_TRUST_STORE(PEER_TLS, "ssl.quorum.server.trustStore.location", text("a file"), "–", AT_ONCE,
+        "Verifies servers that connect to this one, instead of `ssl.quorum.trustStore`"),
+    QUORUM_SERVER_TRUST_STORE_TYPE(PEER_TLS, "ssl.quorum.server.trustStore.type", text("PEM, JKS, PKCS12, BCFKS"), "by extension", AT_ONCE,
+        "Its format"),
+    QUORUM_SERVER_TRUST_STORE_PASSWORD(PEER_TLS, "ssl.quorum.server.trustStore.password", text("a password"), "–", AT_ONCE, "Its password"),
+    QUORUM_SERVER_TRUST_STORE_PASSWORD_PATH(PEER_TLS, "ssl.quorum.server.trustStore.passwordPath", text("a file"), "–", AT_ONCE,
+        "File containing that password"),
+    QUORUM_CLIENT_KEY_STORE(PEER_TLS, "ssl.quorum.client.keyStore.location", text("a file"), "–", AT_ONCE,
+        "Presented to servers that this one connects to, instead of `ssl.quorum.keyStore`"),
+    QUORUM_CLIENT_KEY_STORE_TYPE(PEER_TLS, "ssl.quorum.client.keyStore.type", text("PEM, JKS, PKCS12, BCFKS"), "by extension", AT_ONCE,
+        "Its format"),
+    QUORUM_CLIENT_KEY_STORE_PASSWORD(PEER_TLS, "ssl.quorum.client.keyStore.password", text("a password"), "–", AT_ONCE, "Its password"),
+    QUORUM_CLIENT_KEY_STORE_PASSWORD_PATH(PEER_TLS, "ssl.quorum.client.keyStore.passwordPath", text("a file"), "–", AT_ONCE,
+        "File containing that password"),
     QUORUM_HOSTNAME_VERIFICATION(PEER_TLS, "ssl.quorum.hostnameVerification", isTrue(), "true", RESTART,
         "Require a server's certificate to name the host in its `server.N` line"),
     QUORUM_CLIENT_AUTH(PEER_TLS, "ssl.quorum.clientAuth", text("need, want, none"), "need", RESTART,
@@ -522,11 +543,7 @@ public enum Setting {
 
     /** True for a credential, which must not be shown. */
     boolean isSecret() {
-        return switch (this) {
-            case SUPER_DIGEST, SASL_SUPER_PASSWORD, KEY_STORE_PASSWORD, TRUST_STORE_PASSWORD, QUORUM_KEY_STORE_PASSWORD,
-                    QUORUM_TRUST_STORE_PASSWORD, METRICS_KEY_STORE_PASSWORD, METRICS_TRUST_STORE_PASSWORD -> true;
-            default -> false;
-        };
+        return this == SUPER_DIGEST || this == SASL_SUPER_PASSWORD || key.endsWith("Store.password");
     }
 
     /** True if the value is the path of a file to read. */

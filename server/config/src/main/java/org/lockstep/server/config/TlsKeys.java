@@ -13,16 +13,25 @@ enum TlsKeys {
     static final Store METRICS_TRUST =
         new Store(Setting.METRICS_TRUST_STORE, Setting.METRICS_TRUST_STORE_TYPE, Setting.METRICS_TRUST_STORE_PASSWORD, null);
 
+    /** Replaces {@link #key} for connections to other servers. */
+    static final Store DIALING_KEY = store("QUORUM_CLIENT_KEY_STORE");
+
     final Store key;
     final Store trust;
+    /** Replaces {@link #trust} for incoming connections. */
+    final Store acceptingTrust;
     private final String prefix;
 
     TlsKeys(String prefix) {
         this.prefix = prefix;
-        this.key = new Store(of(Setting.KEY_STORE), of(Setting.KEY_STORE_TYPE), of(Setting.KEY_STORE_PASSWORD),
-            of(Setting.KEY_STORE_PASSWORD_PATH));
-        this.trust = new Store(of(Setting.TRUST_STORE), of(Setting.TRUST_STORE_TYPE), of(Setting.TRUST_STORE_PASSWORD),
-            of(Setting.TRUST_STORE_PASSWORD_PATH));
+        this.key = store(prefix + "KEY_STORE");
+        this.trust = store(prefix + "TRUST_STORE");
+        this.acceptingTrust = store(prefix + "SERVER_TRUST_STORE");
+    }
+
+    private static Store store(String name) {
+        return new Store(Setting.valueOf(name), Setting.valueOf(name + "_TYPE"), Setting.valueOf(name + "_PASSWORD"),
+            Setting.valueOf(name + "_PASSWORD_PATH"));
     }
 
     /** The setting that is here what {@code ofClients} is for clients. */

@@ -153,6 +153,10 @@ final class TlsReader {
     private void read(TlsKeys keys) {
         store(keys.key);
         store(keys.trust);
+        store(keys.acceptingTrust);
+        if (keys == TlsKeys.SERVERS) {
+            store(TlsKeys.DIALING_KEY);
+        }
         Setting provider = keys.of(Setting.TLS_PROVIDER);
         source.keep(provider, text(provider) == null ? null : word(provider, "openssl", "jdk", "openssl_refcnt"));
         protocols(keys);
@@ -254,7 +258,9 @@ final class TlsReader {
         return new PeerTlsConfig(dials, !dials || (Boolean) values.get(Setting.QUORUM_PORT_UNIFICATION),
             (Boolean) values.get(Setting.QUORUM_HOSTNAME_VERIFICATION),
             "want".equals(values.get(Setting.QUORUM_CLIENT_AUTH)) || "none".equals(values.get(Setting.QUORUM_CLIENT_AUTH)),
-            of(values, TlsKeys.SERVERS, false, TlsConfig.ClientAuth.NEED));
+            of(values, TlsKeys.SERVERS, false, TlsConfig.ClientAuth.NEED),
+            of(values, TlsKeys.SERVERS, firstGiven(values, TlsKeys.DIALING_KEY, TlsKeys.SERVERS.key), TlsKeys.SERVERS.trust,
+                false, TlsConfig.ClientAuth.NEED));
     }
 
     /**
@@ -265,7 +271,9 @@ final class TlsReader {
     static TlsConfig forAdmin(Map<Setting, Object> values, boolean clientsNeedTls) {
         boolean needsCertificate = (Boolean) values.get(Setting.ADMIN_NEED_CLIENT_AUTH);
         if (adminUsesPeerKeys(values)) {
-            return of(values, TlsKeys.SERVERS, true, needsCertificate ? TlsConfig.ClientAuth.NEED : TlsConfig.ClientAuth.NONE);
+            // ZooKeeper's admin server does not use the separate trust store either.
+            return of(values, TlsKeys.SERVERS, TlsKeys.SERVERS.key, TlsKeys.SERVERS.trust, true,
+                needsCertificate ? TlsConfig.ClientAuth.NEED : TlsConfig.ClientAuth.NONE);
         }
         if (!clientsNeedTls || !(Boolean) values.get(Setting.ADMIN_ENABLED)) {
             return null;
@@ -298,9 +306,19 @@ final class TlsReader {
             provider(values, null), true, false, false, true, null));
     }
 
+    /** For incoming connections. */
     private static TlsConfig of(Map<Setting, Object> values, TlsKeys keys, boolean https, TlsConfig.ClientAuth clientAuth) {
+        return of(values, keys, keys.key, firstGiven(values, keys.acceptingTrust, keys.trust), https, clientAuth);
+    }
+
+    private static TlsKeys.Store firstGiven(Map<Setting, Object> values, TlsKeys.Store first, TlsKeys.Store second) {
+        return values.get(first.location()) != null ? first : second;
+    }
+
+    private static TlsConfig of(Map<Setting, Object> values, TlsKeys keys, TlsKeys.Store key, TlsKeys.Store trust, boolean https,
+            TlsConfig.ClientAuth clientAuth) {
         Function<Setting, Object> value = setting -> values.get(keys.of(setting));
-        return new TlsConfig(store(values, keys.key), store(values, keys.trust), clientAuth,
+        return new TlsConfig(store(values, key), store(values, trust), clientAuth,
             texts(value.apply(Setting.PROTOCOLS)), texts(value.apply(Setting.CIPHERS)),
             provider(values, value.apply(Setting.TLS_PROVIDER)), https,
             (Boolean) value.apply(Setting.CRL), (Boolean) value.apply(Setting.OCSP), (Boolean) value.apply(Setting.CERT_RELOAD),

@@ -49,7 +49,6 @@ class IgnoredKeysTest {
     @ParameterizedTest
     @CsvSource({
         "letAnySaslUserDoX, anyone, not every SASL user",
-        "ssl.server.trustStore.location, /etc/clients.pem, both ends of a connection use ssl.trustStore",
         "admin.rateLimiterIntervalInMS, 1000, does not limit",
         "leaderServes, no, every server accepts clients",
         "ssl.quorum.allowReverseDnsLookup, true, servers do not connect unless",
@@ -96,6 +95,7 @@ class IgnoredKeysTest {
         "serverCnxnFactory, org.apache.zookeeper.server.NettyServerCnxnFactory",
         "ssl.handshakeDetectionTimeoutMillis, 5000",
         "sasl.client, false",
+        "ssl.client.keyStore.location, /etc/client.pem",
         "secureClientPortAddress, 127.0.0.1",
         "ssl.ciphersuites, TLS_AES_256_GCM_SHA384"
     })

@@ -16,10 +16,10 @@ import org.lockstep.server.config.TlsConfig;
  * system does not, a mounted directory of links that is exchanged, say.
  */
 record FileStamps(List<String> stamps) {
-    static FileStamps of(TlsConfig config) {
+    static FileStamps of(TlsConfig... configs) {
         List<String> stamps = new ArrayList<>();
-        Stream.of(config.keyStore(), config.trustStore()).filter(Objects::nonNull).flatMap(FileStamps::files)
-                .forEach(file -> stamps.add(stamp(file)));
+        Stream.of(configs).flatMap(config -> Stream.of(config.keyStore(), config.trustStore())).filter(Objects::nonNull)
+                .flatMap(FileStamps::files).forEach(file -> stamps.add(stamp(file)));
         return new FileStamps(stamps);
     }
 

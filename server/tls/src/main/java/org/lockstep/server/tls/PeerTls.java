@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.tcp.PeerSecurity;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.PeerTlsConfig;
+import org.lockstep.server.config.TlsConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,12 +39,15 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
 
     private final ScheduledThreadPoolExecutor helpers =
             new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("lockstep-peer-tls", true));
-    private final TlsConnections connections = new TlsConnections();
+    private final TlsConnections incoming = new TlsConnections();
+    private final TlsConnections outgoing = new TlsConnections();
     private volatile SslContext dialed;
     private volatile SslContext dialing;
     private volatile List<CertificateExpiry> certificates = List.of();
     private PeerTlsConfig config;
     private TlsMaterial material;
+    /** The same object as {@link #material}, unless a separate store is configured. */
+    private TlsMaterial dialingMaterial;
     private FileStamps read;
 
     /** @throws ConfigException when the files do not give what a server needs */
@@ -56,20 +61,27 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
 
     /** @throws ConfigException when {@link #renew} would refuse these keys */
     public synchronized void checkRenewal(PeerTlsConfig newConfig) throws ConfigException {
-        ofDialed(newConfig, load(newConfig));
+        TlsMaterial loaded = load(newConfig.keys(), material);
+        ofDialed(newConfig, loaded);
+        Contexts.ofDialing(loadForDialing(newConfig, loaded), newConfig.checksHosts());
     }
 
     /** @throws ConfigException when this server can never connect with another */
     public synchronized void requireUsable() throws ConfigException {
         if (!config.plainToo()) {
             material.requireUsable();
+            dialingMaterial.requireUsable();
         }
     }
 
-    private TlsMaterial load(PeerTlsConfig newConfig) throws ConfigException {
-        TlsMaterial loaded = TlsMaterial.load(newConfig.keys());
-        loaded.requireNoWorseThan(material);
+    private static TlsMaterial load(TlsConfig keys, TlsMaterial previous) throws ConfigException {
+        TlsMaterial loaded = TlsMaterial.load(keys);
+        loaded.requireNoWorseThan(previous);
         return loaded;
+    }
+
+    private TlsMaterial loadForDialing(PeerTlsConfig newConfig, TlsMaterial accepting) throws ConfigException {
+        return newConfig.dialingKeys().equals(newConfig.keys()) ? accepting : load(newConfig.dialingKeys(), dialingMaterial);
     }
 
     private static SslContext ofDialed(PeerTlsConfig config, TlsMaterial material) throws ConfigException {
@@ -79,25 +91,29 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     /** Why servers with the same settings would reject this one when it connects to them. */
     static Optional<String> usageProblem(PeerTlsConfig config, TlsMaterial material) {
         return config.anyUsage() || material.allowsClientAuth() ? Optional.empty()
-                : Optional.of(config.keys().keyStore() + ": the certificate lacks the extended key usage clientAuth, so other "
+                : Optional.of(config.dialingKeys().keyStore() + ": the certificate lacks the extended key usage clientAuth, so other "
                         + "servers reject it; set ssl.quorum.clientAuth=none on all servers, or reissue it");
     }
 
     /** Takes the keys of {@code newConfig} for connections made from now on; when they are refused, nothing changes. */
     public synchronized void renew(PeerTlsConfig newConfig) throws ConfigException {
-        FileStamps before = FileStamps.of(newConfig.keys());
-        TlsMaterial loaded = load(newConfig);
+        FileStamps before = FileStamps.of(newConfig.keys(), newConfig.dialingKeys());
+        TlsMaterial loaded = load(newConfig.keys(), material);
+        TlsMaterial forDialing = loadForDialing(newConfig, loaded);
         SslContext newDialed = ofDialed(newConfig, loaded);
-        dialing = Contexts.ofDialing(loaded, newConfig.checksHosts());
+        dialing = Contexts.ofDialing(forDialing, newConfig.checksHosts());
         dialed = newDialed;
         loaded.logIfProviderDiffers(material);
         material = loaded;
-        certificates = loaded.certificates();
-        loaded.logFindings();
-        usageProblem(newConfig, loaded).ifPresent(problem -> LOG.error("TLS cannot work: {}", problem));
+        dialingMaterial = forDialing;
+        List<TlsMaterial> all = Stream.of(loaded, forDialing).distinct().toList();
+        certificates = all.stream().flatMap(each -> each.certificates().stream()).distinct().toList();
+        all.forEach(TlsMaterial::logFindings);
+        usageProblem(newConfig, forDialing).ifPresent(problem -> LOG.error("TLS cannot work: {}", problem));
         config = newConfig;
         read = before;
-        connections.checkAgainst(loaded);
+        incoming.checkAgainst(loaded);
+        outgoing.checkAgainst(forDialing);
     }
 
     /** The certificates that new connections depend on. Does not wait for a reload. */
@@ -106,8 +122,9 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     }
 
     private synchronized void look() {
-        connections.checkIfDue();
-        FileStamps now = FileStamps.of(config.keys());
+        incoming.checkIfDue();
+        outgoing.checkIfDue();
+        FileStamps now = FileStamps.of(config.keys(), config.dialingKeys());
         if (!config.keys().reload() || now.equals(read)) {
             return;
         }
@@ -132,12 +149,12 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     }
 
     private SslHandler forArrival(SslContext context, ByteBufAllocator buffers) {
-        return quick(context.newHandler(buffers, helpers));
+        return incoming.watch(quick(context.newHandler(buffers, helpers)));
     }
 
-    private SslHandler quick(SslHandler handler) {
+    private static SslHandler quick(SslHandler handler) {
         handler.setCloseNotifyFlushTimeoutMillis(FAREWELL_MILLIS);
-        return connections.watch(handler);
+        return handler;
     }
 
     /** Finds out by the first bytes whether the other end speaks TLS. */
@@ -155,7 +172,7 @@ public final class PeerTls implements PeerSecurity, AutoCloseable {
     @Override
     public void guardDial(Channel channel, PeerAddress peer) {
         if (current().dials()) {
-            channel.pipeline().addLast(quick(dialing.newHandler(channel.alloc(), peer.host(), NO_PORT, helpers)),
+            channel.pipeline().addLast(outgoing.watch(quick(dialing.newHandler(channel.alloc(), peer.host(), NO_PORT, helpers))),
                     new HandshakeFailures.Explainer());
         }
     }

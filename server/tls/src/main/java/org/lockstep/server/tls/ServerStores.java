@@ -32,7 +32,7 @@ public record ServerStores(
             Properties settings = ConfigQuery.values(zooCfg);
             ConfigOutline outline = ConfigOutline.read(zooCfg.toString());
             return new ServerStores(
-                    stores(settings, "keyStore"),
+                    stores(settings, "keyStore", "client.keyStore"),
                     stores(settings, "trustStore"),
                     hostsOf(Stream.concat(outline.voters().stream(), outline.self().stream())),
                     outline.clientAddress()
@@ -55,9 +55,10 @@ public record ServerStores(
                 config.bindAddress() == null);
     }
 
-    private static List<StoreConfig> stores(Properties settings, String kind) {
+    private static List<StoreConfig> stores(Properties settings, String... kinds) {
         return Stream.of("ssl.", "ssl.quorum.")
-                .flatMap(prefix -> ToolStores.zooKeeperStore(settings, prefix + kind).stream())
+                .flatMap(prefix -> Stream.of(kinds).map(kind -> prefix + kind))
+                .flatMap(key -> ToolStores.zooKeeperStore(settings, key).stream())
                 .toList();
     }
 

@@ -23,7 +23,7 @@ public final class TlsCheck {
             try {
                 TlsMaterial material = TlsMaterial.load(each);
                 problems.addAll(material.problems());
-                if (peers != null && each.equals(peers.keys())) {
+                if (peers != null && each.equals(peers.dialingKeys())) {
                     PeerTls.usageProblem(peers, material).ifPresent(problems::add);
                 }
             } catch (ConfigException e) {
@@ -51,9 +51,11 @@ public final class TlsCheck {
         return Stream.of(
                         config.tls(),
                         peers == null ? null : peers.keys(),
+                        peers == null ? null : peers.dialingKeys(),
                         config.admin().tls(),
                         config.admin().metricsTls())
                 .filter(Objects::nonNull)
+                .distinct()
                 .toList();
     }
 }
