@@ -430,7 +430,7 @@ scenario_migration() {
         await "the cutover waits" grep -qs 'Stopping the old servers' cutover.log
         kubectl delete pod "${followers[@]}" >&2
         echo
-    } | migrate cutover --gone "${gone#,}" --stop 'read line' | tee cutover.log
+    } | migrate cutover --without-logs --gone "${gone#,}" --stop 'read line' | tee cutover.log
     grep -q 'Cutover completed' cutover.log
     await_writes
 

@@ -98,14 +98,10 @@ class RotatingBackupTest {
         awaitRotation();
         Await.until("two backups are left", () -> site.states().size() == 2);
 
-        // A lower --keep frees space even if the backup can neither continue nor start again.
+        // A lower --keep frees space.
         site.killBackup();
-        client.addAuthInfo("digest", "alice:password".getBytes(StandardCharsets.UTF_8));
-        client.setACL("/app", ZooDefs.Ids.CREATOR_ALL_ACL, -1);
         site.startBackup("24h", 1);
         site.awaitLogged("Deleted ");
-        site.awaitLogged("The next backup starts in 1800 s");
-        assertContains(site.log(), "Authenticate as the super user");
     }
 
     @Tag("release")
@@ -190,20 +186,19 @@ class RotatingBackupTest {
         site.environment(
                 "ZK_SUPER_PASSWORD_FILE",
                 Files.writeString(password, "outdated\n").toString());
-        site.startBackup("24h", 7);
-        client.setACL("/app", ZooDefs.Ids.CREATOR_ALL_ACL, -1);
-        site.awaitLogged("The next backup starts in 1800 s");
-        assertContains(site.log(), "the super user's password is wrong");
+        try (ScriptRunner.Running backup = site.launchBackup("waiting", "24h", 7)) {
+            Await.until("the denial", () -> backup.said().contains("the super user's password is wrong"));
+            assertFalse(backup.said().contains("Saved"), backup::said);
 
-        Files.writeString(password, "secret\n");
-        site.awaitBackedUp();
-        assertContains(site.log(), "Resuming ");
+            Files.writeString(password, "secret\n");
+            Await.until("the backup starts", () -> backup.said().contains("Verified "));
 
-        // The servers have not got this one yet.
-        Files.writeString(password, "next\n");
-        client.setData("/app", null, -1);
-        site.awaitBackedUp();
-        assertEquals(1, site.states().size(), site::log);
+            // The servers have not got this one yet.
+            Files.writeString(password, "next\n");
+            client.setACL("/app", ZooDefs.Ids.CREATOR_ALL_ACL, -1);
+            site.awaitBackedUp();
+            assertEquals(1, site.states().size(), backup::said);
+        }
     }
 
     /** Waits until the newest state has every write, and the backup before it reaches that far too. */

@@ -1,16 +1,10 @@
 package org.lockstep.server.http;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.util.HexFormat;
-import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ServerConfig;
-import org.lockstep.state.Digest;
 import org.lockstep.state.acl.Identities;
 
 /**
@@ -24,8 +18,7 @@ import org.lockstep.state.acl.Identities;
 record BackupAccess(
         boolean unrestricted,
         Identities identities,
-        @Nullable ViewRecord view,
-        Path dataDirectory) {
+        @Nullable ViewRecord view) {
 
     /** On the main event loop. */
     static BackupAccess of(ServerFacts server, Query query) {
@@ -37,8 +30,7 @@ record BackupAccess(
         return new BackupAccess(
                 privileged || server.backupSource().replica().state().options().skipAcl(),
                 identities,
-                view,
-                server.stateDirectory());
+                view);
     }
 
     /** The response to a caller that may not have what it asked for. */
@@ -48,15 +40,5 @@ record BackupAccess(
                 "Not allowed: " + reason + ". Authenticate as the super user (for zkBackup.sh, set"
                         + " ZK_AUTH=super:PASSWORD), or set admin.snapshot.ignoreAcls=true on the servers; see"
                         + " docs/reference/security.md");
-    }
-
-    /**
-     * Identifies one continuous backup of this caller in this ensemble, without revealing its name or password hash.
-     */
-    String keyOf(String reader) {
-        UUID ensembleId = view == null ? null : view.ensembleId();
-        MessageDigest hash = Digest.sha256();
-        hash.update(identities.encoded());
-        return HexFormat.of().formatHex(hash.digest((ensembleId + " " + reader).getBytes(StandardCharsets.UTF_8)));
     }
 }

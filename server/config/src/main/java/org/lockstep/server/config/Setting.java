@@ -243,8 +243,8 @@ public enum Setting {
     KEEPER_EXTENSIONS(RIGHTS, "keeperExtensions", isTrue(), "false", AT_ONCE,
         "Serve ClickHouse Keeper's protocol extensions. Needs a heap of 256 MB. [Replicated](ensemble.md#replicated-settings)"),
     SUPER_DIGEST(RIGHTS, "DigestAuthenticationProvider.superDigest", text("super:base64"), "–", AT_ONCE,
-        "The super user: `super:` followed by base64(SHA1(\"super:password\")). Open connections keep their rights after a"
-            + " change"),
+        "The super user: `super:` followed by base64(SHA1(\"super:password\")). A change closes the connections that used the"
+            + " old password"),
     DIGEST_ENABLED(RIGHTS, "DigestAuthenticationProvider.enabled", isTrue(), "true", RESTART,
         "Enable the `digest` scheme. If disabled, new ACLs cannot use it and existing entries match nobody."
             + " [Replicated](ensemble.md#replicated-settings)"),
@@ -394,8 +394,7 @@ public enum Setting {
     MIN_VIEW(ENSEMBLE, "minView", text("1 to the number of voters"), "a majority", RESTART,
         "[Smallest view](ensemble.md#minview) allowed"),
     BOOTSTRAP_EXPECT(ENSEMBLE, "bootstrap.expect", text("a majority up to all voters"), "all voters", RESTART,
-        "Empty voters needed to form the first view. [Unused standalone servers](../tasks/join-standalone-servers.md)"
-            + " need only a majority"),
+        "Empty voters needed to form the first view"),
     BOOTSTRAP_WAIT(ENSEMBLE, "bootstrap.wait", number(0, 3_600_000), "2000", RESTART,
         "How long (ms) an [empty server](disks.md#empty-servers) waits for an existing ensemble to connect. 0: off"),
     RESTART_GRACE(ENSEMBLE, "restartGrace", number(0, 3_600_000), "10000", RESTART,

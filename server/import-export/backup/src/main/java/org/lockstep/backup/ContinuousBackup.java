@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.lockstep.backup.SnapshotSource.RefusedException;
 import org.lockstep.wire.IoErrors;
+import org.lockstep.zkfiles.io.PrivateFiles;
 
 /**
  * Keeps the state of a running ensemble as it is now, and from then on everything that changes it. {@link PastState} makes of both what
@@ -51,7 +52,7 @@ public final class ContinuousBackup {
      * @throws IOException when there is nothing to begin with, the servers refuse, or the directory cannot be written
      */
     public void run(BooleanSupplier over) throws IOException, InterruptedException {
-        Files.createDirectories(directory);
+        PrivateFiles.createDirectory(directory);
         try (sources) {
             saveState();
             follow(over);

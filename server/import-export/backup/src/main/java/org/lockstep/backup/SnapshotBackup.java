@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.zkfiles.Pace;
 import org.lockstep.zkfiles.SnapshotCheck;
+import org.lockstep.zkfiles.io.PrivateFiles;
 import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.io.WatchedInput;
 
@@ -50,7 +51,7 @@ public final class SnapshotBackup implements AutoCloseable {
 
     /** Saves the snapshot. The file gets its final name only after it has been read back and verified. */
     public SnapshotCheck saveIn(Path directory) throws IOException {
-        Files.createDirectories(directory);
+        PrivateFiles.createDirectory(directory);
         try (DraftFile draft = new DraftFile(directory)) {
             snapshot.transferTo(draft);
             draft.sync();
