@@ -30,6 +30,12 @@ public final class OwnerOnly {
         return file;
     }
 
+    /** Creates an empty file in place of any old one, which would keep its mode. */
+    public static Path replaceFile(Path file) throws IOException {
+        Files.deleteIfExists(file);
+        return ensureFile(file);
+    }
+
     public static Path createDirectory(Path directory) throws IOException {
         return Files.createDirectory(directory, mode(directory, "rwx------"));
     }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.lockstep.backup.SnapshotSource.RefusedException;
+import org.lockstep.files.OwnerOnly;
 import org.lockstep.wire.IoErrors;
-import org.lockstep.zkfiles.io.PrivateFiles;
 
 /**
  * Keeps the state of a running ensemble as it is now, and from then on everything that changes it. {@link PastState} makes of both what
@@ -52,7 +52,7 @@ public final class ContinuousBackup {
      * @throws IOException when there is nothing to begin with, the servers refuse, or the directory cannot be written
      */
     public void run(BooleanSupplier over) throws IOException, InterruptedException {
-        PrivateFiles.createDirectory(directory);
+        OwnerOnly.ensureDirectory(directory);
         try (sources) {
             saveState();
             follow(over);

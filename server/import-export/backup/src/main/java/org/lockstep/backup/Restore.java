@@ -14,10 +14,10 @@ import org.lockstep.directory.DataDirectory;
 import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DurableFiles;
+import org.lockstep.files.OwnerOnly;
 import org.lockstep.zkfiles.SnapshotCheck;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
-import org.lockstep.zkfiles.io.PrivateFiles;
 import org.lockstep.zkfiles.io.Progress;
 
 /**
@@ -72,8 +72,8 @@ public final class Restore {
         }
         Path work = dataDir.resolve("restore.tmp");
         DirectoryReplacement.deleteTree(work); // of a restore that was killed
-        PrivateFiles.createDirectory(dataDir);
-        PrivateFiles.createDirectory(work);
+        OwnerOnly.ensureDirectory(dataDir);
+        OwnerOnly.ensureDirectory(work);
         try {
             return createDirectory(replay(work), dataDir);
         } finally {
@@ -185,8 +185,8 @@ public final class Restore {
     /** Writes ZooKeeper's own layout, from which a standalone server or an ensemble starts with a new ensemble id. */
     private SnapshotCheck createDirectory(Path snapshot, Path dataDir) throws IOException {
         SnapshotCheck contents = verify(snapshot, dataDir);
-        PrivateFiles.createDirectory(dataDir);
-        Path directory = PrivateFiles.createDirectory(dataDir.resolve("version-2"));
+        OwnerOnly.ensureDirectory(dataDir);
+        Path directory = OwnerOnly.ensureDirectory(dataDir.resolve("version-2"));
         long epoch = contents.zxid() >>> Integer.SIZE;
         DurableFiles.write(directory.resolve("acceptedEpoch"), Long.toString(epoch + ZooKeeperData.RESTORE_EPOCHS));
         DurableFiles.write(directory.resolve("currentEpoch"), Long.toString(epoch));
@@ -200,7 +200,7 @@ public final class Restore {
     }
 
     private static void copy(Path snapshot, Path draft) throws IOException {
-        try (FileChannel written = FileChannel.open(PrivateFiles.createFile(draft), StandardOpenOption.WRITE)) {
+        try (FileChannel written = FileChannel.open(OwnerOnly.replaceFile(draft), StandardOpenOption.WRITE)) {
             Files.copy(snapshot, Channels.newOutputStream(written));
             written.force(true);
         }

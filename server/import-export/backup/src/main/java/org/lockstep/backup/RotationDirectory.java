@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.files.DurableFiles;
-import org.lockstep.zkfiles.io.PrivateFiles;
+import org.lockstep.files.OwnerOnly;
 import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.io.ScratchFile;
 
@@ -41,7 +41,7 @@ final class RotationDirectory implements BackupWriter.Destination, AutoCloseable
 
     RotationDirectory(Path path) throws IOException {
         this.path = path;
-        PrivateFiles.createDirectory(path);
+        OwnerOnly.ensureDirectory(path);
         lock = FileChannel.open(path.resolve("rotation.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (lock.tryLock() == null) {

@@ -7,9 +7,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.files.OwnerOnly;
 import org.lockstep.zkfiles.Pace;
 import org.lockstep.zkfiles.SnapshotCheck;
-import org.lockstep.zkfiles.io.PrivateFiles;
 import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.io.WatchedInput;
 
@@ -51,7 +51,7 @@ public final class SnapshotBackup implements AutoCloseable {
 
     /** Saves the snapshot. The file gets its final name only after it has been read back and verified. */
     public SnapshotCheck saveIn(Path directory) throws IOException {
-        PrivateFiles.createDirectory(directory);
+        OwnerOnly.ensureDirectory(directory);
         try (DraftFile draft = new DraftFile(directory)) {
             snapshot.transferTo(draft);
             draft.sync();

@@ -16,12 +16,12 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DurableFiles;
+import org.lockstep.files.OwnerOnly;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.store.StateStore;
-import org.lockstep.zkfiles.io.PrivateFiles;
 import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.recovery.Findings;
 import org.lockstep.zkfiles.recovery.Survivor;
@@ -91,7 +91,7 @@ public final class Exporter {
         Path scratch = target.resolve("export.tmp");
         DirectoryReplacement.deleteTree(scratch);
         try (StoppedDirectory source = StoppedDirectory.lock(dataDir, dataLogDir);
-                Survivor survivor = Survivor.replay(source, PrivateFiles.createDirectory(scratch), settings == null ? defaults : settings);
+                Survivor survivor = Survivor.replay(source, OwnerOnly.ensureDirectory(scratch), settings == null ? defaults : settings);
                 StoredTree tree = new StoredTree(survivor.snapshot())) {
             if (settings == null && survivor.usedConfiguration()) {
                 throw new ZooKeeperDataException("the log in " + dataDir + " has unapplied entries of feature level 1, whose results"
@@ -108,13 +108,13 @@ public final class Exporter {
         progress.begin("reading znodes", tree.nodeCount());
         SnapshotWriter writer = new SnapshotWriter(tree, progress);
         progress.begin("writing the snapshot", tree.nodeCount() * writer.passes());
-        try (OutputStream out = Files.newOutputStream(PrivateFiles.createFile(file))) {
+        try (OutputStream out = Files.newOutputStream(OwnerOnly.replaceFile(file))) {
             return writer.write(out, progress);
         }
     }
 
     private static Result write(StoredTree tree, Path target, Findings replayed, Progress progress) throws IOException {
-        Path directory = PrivateFiles.createDirectory(target.resolve("version-2"));
+        Path directory = OwnerOnly.ensureDirectory(target.resolve("version-2"));
         long zxid = tree.lastZxid();
         Path file = directory.resolve("snapshot." + Long.toHexString(zxid));
         Path draft = directory.resolve("export.new");
