@@ -64,7 +64,8 @@ class RemoteAdminTest {
             ScriptRunner tool =
                     new ScriptRunner(directory, "lockstep").environment("ZK_CLIENT_CONFIG", settings.toString());
             String to = "--to=" + directory.resolve("backups");
-            ScriptRunner.Run refused = tool.run("backup", "--follow", "--rotate=1h", "--keep=2", "--server=" + https, to);
+            ScriptRunner.Run refused =
+                    tool.run("backup", "--follow", "--rotate=1h", "--keep=2", "--server=" + https, to);
             assertEquals(1, refused.code(), refused::toString);
             assertTrue(refused.err().contains("no password was given"), refused::toString);
             ScriptRunner.Run saved = tool.environment("ZK_AUTH", SUPER).run("backup", "--server=" + http, to);

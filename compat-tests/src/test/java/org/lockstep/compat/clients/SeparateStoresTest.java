@@ -26,21 +26,25 @@ class SeparateStoresTest {
     void eachEndIsVerifiedByItsOwnCa() throws Exception {
         TlsKeys accepting = new TlsKeys(directory.resolve("accepting"));
         TlsKeys dialing = new TlsKeys(directory.resolve("dialing"));
-        String acceptingKey = accepting.keyFile("key", accepting.server(), "pem").toString();
+        String acceptingKey =
+                accepting.keyFile("key", accepting.server(), "pem").toString();
         String dialingKey = dialing.keyFile("key", dialing.server(), "pem").toString();
         String acceptingCa = accepting.trustFile("pem").toString();
         String dialingCa = dialing.trustFile("pem").toString();
-        try (EnsembleProcesses ensemble = new EnsembleProcesses(2, directory, each -> InProcessServer.embed(each)
-                .patient()
-                .set("sslQuorum", "true")
-                .set("ssl.quorum.keyStore.location", acceptingKey)
-                .set("ssl.quorum.trustStore.location", acceptingCa)
-                .set("ssl.quorum.client.keyStore.location", dialingKey)
-                .set("ssl.quorum.server.trustStore.location", dialingCa)
-                .set("client.portUnification", "true")
-                .set("ssl.keyStore.location", acceptingKey)
-                .set("ssl.trustStore.location", acceptingCa)
-                .set("ssl.server.trustStore.location", dialingCa))) {
+        try (EnsembleProcesses ensemble = new EnsembleProcesses(
+                2,
+                directory,
+                each -> InProcessServer.embed(each)
+                        .patient()
+                        .set("sslQuorum", "true")
+                        .set("ssl.quorum.keyStore.location", acceptingKey)
+                        .set("ssl.quorum.trustStore.location", acceptingCa)
+                        .set("ssl.quorum.client.keyStore.location", dialingKey)
+                        .set("ssl.quorum.server.trustStore.location", dialingCa)
+                        .set("client.portUnification", "true")
+                        .set("ssl.keyStore.location", acceptingKey)
+                        .set("ssl.trustStore.location", acceptingCa)
+                        .set("ssl.server.trustStore.location", dialingCa))) {
             ensemble.launch();
             Await.view(ensemble.server(0), "1,2");
 

@@ -101,7 +101,8 @@ class WithdrawnRightsTest {
 
     private TlsKeys startWithTls() throws Exception {
         TlsKeys keys = new TlsKeys(directory.resolve("keys"));
-        String keyStore = keys.keyFile("server", keys.client("CN=server"), "pem").toString();
+        String keyStore =
+                keys.keyFile("server", keys.client("CN=server"), "pem").toString();
         settings.setProperty("ssl.keyStore.location", keyStore);
         settings.setProperty("ssl.trustStore.location", keys.trustFile("pem").toString());
         settings.setProperty("secureClientPort", Integer.toString(securePort));

@@ -223,7 +223,8 @@ final class ClientService {
         CompletableFuture<Boolean> resumed = new CompletableFuture<>();
         KeptClient client = connection.client();
         Consumer<ClientConnection> resume = channel -> {
-            if (!host.ports().acceptsPlainTextAt((InetSocketAddress) channel.channel().localAddress())) {
+            if (!host.ports()
+                    .acceptsPlainTextAt((InetSocketAddress) channel.channel().localAddress())) {
                 channel.close();
             } else if (client == null) {
                 resumed.complete(false);

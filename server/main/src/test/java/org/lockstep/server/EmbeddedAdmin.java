@@ -28,7 +28,21 @@ public final class EmbeddedAdmin implements Facts {
     public static String open(Facts facts) {
         int port = FreePorts.next();
         AdminServer.open(
-                new AdminConfig(true, null, true, false, List.of("127.0.0.1"), false, port, "/commands", 60_000, false, "", 0, false, null),
+                new AdminConfig(
+                        true,
+                        null,
+                        true,
+                        false,
+                        List.of("127.0.0.1"),
+                        false,
+                        port,
+                        "/commands",
+                        60_000,
+                        false,
+                        "",
+                        0,
+                        false,
+                        null),
                 facts,
                 "");
         return "127.0.0.1:" + port;

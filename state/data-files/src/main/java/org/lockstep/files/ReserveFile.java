@@ -108,7 +108,8 @@ public final class ReserveFile {
 
     private RandomAccessFile open() throws IOException {
         return GuardedFiles.run(
-                file.toPath(), () -> new RandomAccessFile(OwnerOnly.ensureFile(file.toPath()).toFile(), "rw"));
+                file.toPath(),
+                () -> new RandomAccessFile(OwnerOnly.ensureFile(file.toPath()).toFile(), "rw"));
     }
 
     private static void truncate(RandomAccessFile out, long length) throws IOException {

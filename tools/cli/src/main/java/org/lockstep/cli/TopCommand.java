@@ -29,7 +29,10 @@ import picocli.CommandLine.Option;
             "1:The admin server did not respond.",
             "3:Invalid arguments or configuration."
         },
-        footer = {"On another host, paths need a password or a certificate; see docs/tasks/monitoring.md.", Tool.TLS_HELP})
+        footer = {
+            "On another host, paths need a password or a certificate; see docs/tasks/monitoring.md.",
+            Tool.TLS_HELP
+        })
 final class TopCommand extends Tool {
     @Mixin
     private Target target;
@@ -84,7 +87,8 @@ final class TopCommand extends Tool {
         for (AdminAddress admin : List.copyOf(servers)) {
             try {
                 URI url = AdminUrl.parse(admin.url(), path).orElseThrow(() -> usageError("Invalid admin.commandURL."));
-                boolean maySend = url.getScheme().equals("https") || !connector.tls().isRequired();
+                boolean maySend =
+                        url.getScheme().equals("https") || !connector.tls().isRequired();
                 screen.show(new TopText(EnsembleMetrics.fetch(connector, url, maySend ? user : null), isOnTerminal()));
                 return true;
             } catch (IOException e) {

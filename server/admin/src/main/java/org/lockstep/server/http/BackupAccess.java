@@ -28,9 +28,7 @@ record BackupAccess(
         boolean privileged = config.snapshotsIgnoreAcls() || who != null && who.isSuper();
         ViewRecord view = server.backupSource().replica().status().decided();
         return new BackupAccess(
-                privileged || server.backupSource().replica().state().options().skipAcl(),
-                identities,
-                view);
+                privileged || server.backupSource().replica().state().options().skipAcl(), identities, view);
     }
 
     /** The response to a caller that may not have what it asked for. */

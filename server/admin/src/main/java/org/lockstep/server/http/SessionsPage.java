@@ -130,7 +130,8 @@ public final class SessionsPage {
 
     private Map<String, @Nullable Object> owners(String path, int limit, Caller caller) throws Refusal {
         if (caller.pathRefusal() != null) {
-            throw new Refusal(caller.pathRefusal().status(), caller.pathRefusal().message());
+            throw new Refusal(
+                    caller.pathRefusal().status(), caller.pathRefusal().message());
         }
         served(facts.ask(self -> self.isServing() ? Boolean.TRUE : null));
         Ephemerals.Owners owners = served(Ephemerals.at(facts, path, limit, caller.identities()));

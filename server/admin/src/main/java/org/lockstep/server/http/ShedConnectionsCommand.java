@@ -42,7 +42,9 @@ final class ShedConnectionsCommand implements Command.Work {
         if (shed == null) {
             return null;
         }
-        LOG.info("Shedding {} connections ({}%) at the request of {}", shed, percentage, query.from().address());
+        LOG.info(
+                "Shedding {} connections ({}%) at the request of {}",
+                shed, percentage, query.from().address());
         Map<String, Object> response = new LinkedHashMap<>();
         response.put("connections_shed", shed);
         response.put("percentage_requested", percentage);

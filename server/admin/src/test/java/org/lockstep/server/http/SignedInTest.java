@@ -22,7 +22,6 @@ class SignedInTest {
     }
 
     private static String userAndPassword(String header) {
-        return SignedIn.userAndPassword(
-                new Query("GET", "/", Map.of(), header, null, null));
+        return SignedIn.userAndPassword(new Query("GET", "/", Map.of(), header, null, null));
     }
 }

@@ -101,7 +101,8 @@ final class ConfigFile {
         return file;
     }
 
-    private static ConfigFile read(Path path, Properties system, Map<String, String> ignored, ConfigSyntax.BadLines badLines)
+    private static ConfigFile read(
+            Path path, Properties system, Map<String, String> ignored, ConfigSyntax.BadLines badLines)
             throws ConfigException {
         byte[] bytes;
         String text;

@@ -44,7 +44,9 @@ public final class ConfigQuery {
         if (value.isEmpty()) {
             return value;
         }
-        return new DirectoryChoice(file.name(), System.getProperties()).resolve(ConfigReader.path(value).toString()).toString();
+        return new DirectoryChoice(file.name(), System.getProperties())
+                .resolve(ConfigReader.path(value).toString())
+                .toString();
     }
 
     static String value(ConfigFile file, String key) throws ConfigException {

@@ -41,7 +41,8 @@ final class DirectoryChoice {
      * release 0.9.0. Empty if there is none, or if the working directory leads there too.
      */
     Optional<Path> dataInInstallation(List<String> spellings) {
-        Set<Path> reached = matching(workingDirectory, spellings, directory -> true).keySet();
+        Set<Path> reached =
+                matching(workingDirectory, spellings, directory -> true).keySet();
         return matching(installation, spellings, directory -> contains(directory, DATA)).keySet().stream()
                 .filter(directory -> !reached.contains(directory))
                 .findFirst();

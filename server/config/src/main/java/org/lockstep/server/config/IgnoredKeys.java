@@ -73,7 +73,8 @@ final class IgnoredKeys {
     private IgnoredKeys() {}
 
     static boolean has(String key) {
-        return Stream.concat(REFUSED.stream(), WARNED.stream()).anyMatch(each -> each.name().equals(key));
+        return Stream.concat(REFUSED.stream(), WARNED.stream())
+                .anyMatch(each -> each.name().equals(key));
     }
 
     /** Empty if ignoring {@code key} makes no difference here. */

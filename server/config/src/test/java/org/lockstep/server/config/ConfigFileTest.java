@@ -178,7 +178,8 @@ class ConfigFileTest {
         String error = line.startsWith("dataDir") ? error(line) : error("dataDir=x", line);
         assertTrue(error.contains("means [" + home.resolve("data") + "]"), error);
         assertTrue(error.contains("[" + home.resolve("installation").resolve(written) + "] holds data"), error);
-        assertEquals(home.resolve("data"), read("dataDir=" + home.resolve("data")).dataDir());
+        assertEquals(
+                home.resolve("data"), read("dataDir=" + home.resolve("data")).dataDir());
     }
 
     @Test
@@ -231,7 +232,8 @@ class ConfigFileTest {
     private ServerConfig read(Path file) throws ConfigException {
         Properties system = new Properties();
         system.setProperty("user.dir", home.toString());
-        system.setProperty(ConfigReader.HOME_PROPERTY, home.resolve("installation").toString());
+        system.setProperty(
+                ConfigReader.HOME_PROPERTY, home.resolve("installation").toString());
         return ConfigReader.readFile(file, system);
     }
 

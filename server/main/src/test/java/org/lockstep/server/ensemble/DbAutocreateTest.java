@@ -54,7 +54,10 @@ class DbAutocreateTest {
         configure(1);
         String refusal =
                 assertThrows(StartException.class, () -> ensemble.start(1)).getMessage();
-        assertTrue(refusal.contains("db.autocreate=false") && refusal.contains(initializeFile(1).toString()), refusal);
+        assertTrue(
+                refusal.contains("db.autocreate=false")
+                        && refusal.contains(initializeFile(1).toString()),
+                refusal);
 
         Files.createFile(initializeFile(1));
         ensemble.start(1);

@@ -191,20 +191,25 @@ class BackupAccessTest {
     @Test
     void theServersOwnUserKeepsSavingWithoutAPassword(@TempDir Path backups) throws Exception {
         AtomicBoolean written = new AtomicBoolean();
-        new ContinuousBackup(admin, backups, Long.MAX_VALUE).run(() -> assertDoesNotThrow(() -> {
-            if (!written.getAndSet(true)) {
-                client.gather(
-                        OpCode.AUTH,
-                        new JuteWriter().writeInt(0).writeString("digest").writeBuffer(OWNER.getBytes(UTF_8)));
-                write(OpCode.CREATE, create(new JuteWriter(), "/own", SECRET, new Acl(Perms.ALL, idOf(OWNER))));
-            }
-            try (Stream<Path> files = Files.list(backups)) {
-                Path order = files.filter(file -> file.getFileName().toString().startsWith("order."))
-                        .findFirst()
-                        .orElseThrow();
-                return Files.readString(order, ISO_8859_1).contains(SECRET);
-            }
-        }));
+        new ContinuousBackup(admin, backups, Long.MAX_VALUE)
+                .run(() -> assertDoesNotThrow(() -> {
+                    if (!written.getAndSet(true)) {
+                        client.gather(
+                                OpCode.AUTH,
+                                new JuteWriter()
+                                        .writeInt(0)
+                                        .writeString("digest")
+                                        .writeBuffer(OWNER.getBytes(UTF_8)));
+                        write(OpCode.CREATE, create(new JuteWriter(), "/own", SECRET, new Acl(Perms.ALL, idOf(OWNER))));
+                    }
+                    try (Stream<Path> files = Files.list(backups)) {
+                        Path order = files.filter(
+                                        file -> file.getFileName().toString().startsWith("order."))
+                                .findFirst()
+                                .orElseThrow();
+                        return Files.readString(order, ISO_8859_1).contains(SECRET);
+                    }
+                }));
 
         Path token = ensemble.dataDir(1).resolve("lockstep-3/backup-token");
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(token)));

@@ -35,7 +35,8 @@ public enum ColumnTopic implements Choice {
     LOCAL_CHURN("one, saturated, on the local disk", ChurnTopics::localDisk),
     QUEUE("a queue's consumer, before and after a million items", QueueRecipe::measure),
     LOCKS("Curator's InterProcessMutex, with the server's CPU time", LockRecipe::measure),
-    MISSED_EVENTS("persistent watches with eventReplay, through random cuts and a rolling restart", MissedEvents::measure),
+    MISSED_EVENTS(
+            "persistent watches with eventReplay, through random cuts and a rolling restart", MissedEvents::measure),
     JOURNAL_COST("saturated writes with the event journal off and on, in turn", JournalCost::measure),
     SMALL("three small servers: start time, a light load and idle cost", SmallInstallation::measure),
     SMALL_LIMITED("that start and load with a quarter core each; needs root", SmallInstallation::measureLimited),
