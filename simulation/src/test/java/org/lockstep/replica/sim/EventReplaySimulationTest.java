@@ -20,7 +20,7 @@ class EventReplaySimulationTest {
                 Mode.EVENT_CACHES,
                 "frontend",
                 "ReplayStage",
-                "Math.min(relativeZxid(first), state.lastZxid())",
+                "Math.min(relativeZxid(request), state.lastZxid())",
                 "state.lastZxid()"),
         CHECKPOINT_OMITS_THE_OPEN_CHUNK(
                 Mode.ABSENT_CACHE, "state", "journal/JournalChanges", "i < written.size()", "i < written.size() - 1");
