@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.util.List;
+import java.util.Set;
 import org.lmdbjava.Txn;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.IoBudget;
@@ -48,6 +50,12 @@ public final class FileCalls {
             return created;
         }
         return disk.open(file, options);
+    }
+
+    /** A file's mode makes no difference to a crash. */
+    public static FileChannel open(Path file, Set<? extends OpenOption> options, FileAttribute<?>... mode)
+            throws IOException {
+        return open(file, options.toArray(OpenOption[]::new));
     }
 
     public static int write(FileChannel channel, ByteBuffer bytes) throws IOException {
