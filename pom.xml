@@ -88,7 +88,8 @@
     <!-- A leak's report says where the buffer was allocated. A stack trace of every later access would cost much more. -->
     <test.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</test.leaks>
     <test.hugePages />
-    <test.verifier />
+    <!-- Classes straight from the compiler need no verifier. The tests of the shaded jar and the packages run with it. -->
+    <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
     <!-- 2 GiB is enough for the largest suite. -->
     <test.jvmArgs>${jvm.opens} -Xmx2g ${test.workload} ${test.hugePages} ${test.verifier}</test.jvmArgs>
     <!-- Servers in tests live for seconds. They skip the optimizing compiler and the verifier. Older releases need the flag for Netty's events. -->
@@ -315,8 +316,6 @@
         <test.forks>2</test.forks>
         <!-- With its usual inlining, the optimizing compiler takes a third of the CPU time. -->
         <test.compiler>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.compiler>
-        <!-- The quick tier and the tests of the packages run with the verifier. -->
-        <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
       </properties>
     </profile>
     <profile>

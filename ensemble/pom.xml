@@ -8,7 +8,7 @@
   <description>The view-synchronous Paxos core, its encoding, and the TCP transport.</description>
 
   <properties>
-    <test.forks>3</test.forks>
+    <test.forks>2</test.forks>
     <!-- The simulator computes. Among more threads than processors the compiler starves, and the seeds take twice as long. -->
     <test.workload>-XX:+UseParallelGC ${test.compiler}</test.workload>
   </properties>

@@ -9,7 +9,8 @@
   <description>What an operator installs: a tarball with ZooKeeper's layout, a Debian package, an image, manifests for Kubernetes.</description>
 
   <properties>
-    <test.forks>3</test.forks>
+    <test.forks>2</test.forks>
+    <test.verifier />
     <home>${project.build.directory}/lockstep-${project.version}</home>
     <!-- What only the command line needs. These go to lib/cli/, which is not on the server's class path. -->
     <cli.groupIds>org.apache.zookeeper,org.apache.yetus,org.jline,info.picocli,commons-cli,commons-io</cli.groupIds>

@@ -16,7 +16,6 @@ import org.lockstep.ensemble.core.member.PlantedBug;
 /** Any of the disks go back to copies of any age, among the usual faults. {@link BranchChecker} has the rules. */
 class RestoredDisksTest {
     private static final long SEEDS = Long.getLong("sim.restoreSeeds", 120);
-    private static final long QUICK_SEEDS = 1;
     private static final String STUCK = "no view of all";
     private static final String MIXED =
             "mixes two histories|overwrites the data of another history|after the restore are lost";
@@ -101,15 +100,10 @@ class RestoredDisksTest {
         }
     }
 
-    @Test
-    void aFewSeeds() {
-        requirePass(1, QUICK_SEEDS);
-    }
-
     @Tag("slow")
     @Test
     void manySeeds() {
-        requirePass(QUICK_SEEDS + 1, SEEDS);
+        requirePass(1, SEEDS);
     }
 
     @Tag("slow")

@@ -59,6 +59,7 @@ class AddressHintTest {
                 }));
     }
 
+    @Tag("slow")
     @Test
     void aHintIsKeptUntilItsServerIsListed() throws IOException {
         TestNode one = open(1);

@@ -88,6 +88,7 @@ class TailTest {
     }
 
     /** Everything that was flushed is there whichever page of the last record the power has torn; that record need not be. */
+    @Tag("slow")
     @Test
     void aTornLastRecordIsDroppedAndNothingElse() throws IOException {
         List<Slot> all = slots(1, 0, 8, 700);
@@ -138,6 +139,7 @@ class TailTest {
     }
 
     /** Both files are written over many times, with what was there before behind what is new. */
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource(FsyncPolicy.class)
     void oldRecordsBehindNewOnesAreNotTaken(FsyncPolicy policy) {

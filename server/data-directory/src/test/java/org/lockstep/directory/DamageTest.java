@@ -195,6 +195,7 @@ class DamageTest {
     }
 
     /** A small state is checked when it is opened; in a large one a damaged node is found when it is read. */
+    @Tag("slow")
     @Test
     void aFlippedBitInANodeIsFound() throws IOException {
         byte[] data = utf8("these bytes stand in the file just once");

@@ -262,6 +262,7 @@ class LargeMultiReadTest {
         assertAllAre(LARGE, 40, waiting.answer());
     }
 
+    @Tag("slow")
     @Test
     void otherRequestsAndOtherClientsKeepTheirLimits() throws Exception {
         ordinary.call(OpCode.SET_DATA, setBody("/a", LARGE));

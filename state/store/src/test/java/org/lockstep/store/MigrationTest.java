@@ -109,6 +109,8 @@ class MigrationTest {
         assertMigrated();
     }
 
+    @Tag("slow")
+    @Tag("release")
     @Test
     void aBackupInProgressKeepsTheOldFile() throws IOException {
         ModelState old = model.copy();

@@ -91,6 +91,7 @@ class TablesTest {
         assertTrue(later.getMessage().endsWith(first.getMessage()), later::getMessage);
     }
 
+    @Tag("slow")
     @Test
     void aSnapshotOutlivesTheMergesThatReplaceItsFiles() throws IOException {
         fill(20);
@@ -117,6 +118,7 @@ class TablesTest {
         assertFalse(tiny.store.isDamaged());
     }
 
+    @Tag("slow")
     @Test
     void aReaderGivesWayWhenTheDiskFillsAfterItBegan() throws IOException {
         MapCheckpoint values = new MapCheckpoint("values");
@@ -165,6 +167,7 @@ class TablesTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {Long.MAX_VALUE, 5 << 20})
     void deletesGiveTheDiskBack(long freeBytes) throws IOException {
@@ -176,6 +179,7 @@ class TablesTest {
         assertTrue(tiny.fileBytes() < 2000, tiny.fileBytes() + " bytes");
     }
 
+    @Tag("slow")
     @Test
     void mergesWaitForSpaceWithoutSlowingWriters() {
         fill(20);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,8 @@ import org.lockstep.wire.door.FreePorts;
 
 /** An embedded server opens no admin port, whatever its configuration says. */
 class AdminAddressTest {
+    @Tag("slow")
+    @Tag("release")
     @ParameterizedTest
     @CsvSource({"false, check admin.enableServer", "true, admin.serverAddress and the firewall"})
     void aServerThatWasDownIsAskedAgainAndItsMissingAdminServerIsExplained(

@@ -137,6 +137,7 @@ class DoctorTest {
         assertSays(text, "2 errors, 0 warnings\\.");
     }
 
+    @Tag("slow")
     @Test
     void aTakenPortIsOneToMendUnlessTheServerHasIt() throws Exception {
         try (ServerSocket stranger = listen()) {

@@ -31,6 +31,7 @@ class BarrierPathsTest {
         assertEquals(List.of(), ensemble.failures);
     }
 
+    @Tag("slow")
     @Test
     void aPowerLossTakesOnlyTheWritesThatWereCountedAsUnsynced() throws Exception {
         configure("write-barrier", 1).with("barrierPaths", "/locks").listing(1).start(1);

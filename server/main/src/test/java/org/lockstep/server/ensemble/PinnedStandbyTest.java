@@ -50,6 +50,7 @@ class PinnedStandbyTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void itsClientsNoticeNeitherJoiningNorLeaving() throws Exception {
         try (EmbeddedEnsemble ensemble = withThirdPinned("durable")) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.lockstep.frontend.audit.AuditLog;
@@ -21,6 +22,7 @@ class QueuedLoggingTest {
     private final CompletableFuture<Void> isRead = new CompletableFuture<>();
     private final List<String> written = new ArrayList<>();
 
+    @Tag("slow")
     @Test
     @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aConsoleThatHangsCostsLinesAndNotTheLastWords() {
