@@ -27,7 +27,7 @@ class FrontendFaultTest {
         STAYS_CONNECTED_AFTER_A_CLOSE("Replies", "CLOSE_SESSION) {\n            connection.closeAfterOutput();",
                 "CLOSE_SESSION) {", "stays connected after its close"),
         READ_OVERTAKES_A_WRITE(Mode.CONTENTION, "Pipeline", "Request first = requireNonNull(queue.first());",
-                "Request first = queue.first();\n while (first.isSubmitted()) first = first.next();", "hears answer \\d+ before answer"),
+                "Request first = queue.first();\n while (first.isSubmitted()) first = first.next();", "reply \\d+ is out of order"),
         WRITE_OVERTAKES_A_WAITING_READ(Mode.CONTENTION, "WriteStage", "if (readsMayLag(connection)) {", "if (false) {", "internal error"),
         READ_BEHIND_ANY_OWN_WRITE(Mode.CONTENTION, "ReadStage", "connection.writeArrival == connection.channel.arrivalCount()",
                 "connection.writeArrival >= 0", "is read as of .*, when .* was known");
