@@ -87,6 +87,7 @@ class UndeleteTest {
         assertThrows(KeeperException.NoAuthException.class, () -> data("/app/d0/n99"));
     }
 
+    @Tag("release")
     @Test
     void theOperatorChoosesAmongSeveralDeletions() throws Exception {
         for (int parents : List.of(2, 5)) {

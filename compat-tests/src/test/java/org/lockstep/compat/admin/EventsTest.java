@@ -76,6 +76,7 @@ class EventsTest {
         return event -> event.get("text").asText().contains(text);
     }
 
+    @Tag("release")
     @Test
     void anOutageIsListedAndShownOnThePage(@TempDir Path profile) throws Exception {
         StringWriter followed = new StringWriter();
@@ -170,7 +171,6 @@ class EventsTest {
         assertEquals(views.stream().distinct().toList(), views);
     }
 
-    @Tag("release")
     @Test
     void aSessionsEndIsExplainedByAnyServer(@TempDir Path profile) throws Exception {
         List<BulkSession> silent = new ArrayList<>();

@@ -63,6 +63,7 @@ class BackupConnectionTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aContinuousBackupFollowsTheAdminPortToHttps() throws Exception {
         TlsKeys keys = new TlsKeys(directory.resolve("keys"));

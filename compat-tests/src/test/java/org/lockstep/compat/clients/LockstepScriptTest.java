@@ -30,6 +30,7 @@ class LockstepScriptTest {
     @TempDir
     private Path directory;
 
+    @Tag("release")
     @Test
     void everyAliasPrintsItsOwnHelp() throws Exception {
         for (String name :

@@ -26,6 +26,7 @@ class PeerKerberosTest {
             };
             """;
 
+    @Tag("release")
     @ParameterizedTest
     @CsvSource({"APACHE, false", "LOCKSTEP, false", "LOCKSTEP, true"})
     void serversThatAreListedByAddressFormAnEnsembleUnderTheirCanonicalNames(

@@ -44,6 +44,7 @@ class StandbyTest {
                     .set("failureTimeout", "5000")
                     .set("slowTimeout", "30000"));
 
+    @Tag("release")
     @Test
     void aPausedServerKeepsItsClientsAndTheOrderOfTheirWrites() throws Exception {
         ENSEMBLE.awaitViewOfAll();

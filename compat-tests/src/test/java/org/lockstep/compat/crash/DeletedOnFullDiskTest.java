@@ -56,6 +56,7 @@ class DeletedOnFullDiskTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aServerThatHasStoppedServingKeepsNoReserve(@TempDir Path directory) throws Exception {
         try (SmallDiskServers all = new SmallDiskServers()) {
@@ -72,6 +73,7 @@ class DeletedOnFullDiskTest {
         }
     }
 
+    @Tag("release")
     @Test
     void aWaitingServerGivesWayToACopy(@TempDir Path directory) throws Exception {
         try (SmallDiskServers all = new SmallDiskServers()) {

@@ -28,6 +28,7 @@ class HungDisksSessionTest {
     private static final int SESSION_MILLIS = 5_000;
     private static final int HANG_MICROS = 1_000_000_000;
 
+    @Tag("release")
     @Test
     void theSessionSurvivesAndTheChartsProbeStillPasses(@TempDir Path directory) throws Exception {
         Path hangs = directory.resolve("hangs");

@@ -38,6 +38,7 @@ import org.lockstep.zkfiles.io.Progress;
  * {@code deep.levels} sets the depth.
  */
 @Tag("slow")
+@Tag("release")
 class DeepTreeTest {
     private static final int LEVELS = Integer.getInteger("deep.levels", 3000);
     private static final int STACK_KILOBYTES = 256;

@@ -45,6 +45,7 @@ class RestoreHazardsTest {
         ensemble.write(1, "old");
     }
 
+    @Tag("release")
     @Test
     void intactDisksExpireNoClientThatMovesToALaggingServer() throws Exception {
         start(1, each -> {});

@@ -117,6 +117,7 @@ class RestoredHoleTest {
         assertNothingIsLost();
     }
 
+    @Tag("release")
     @Test
     void aStandbyThatTakesPartKeepsBothWrites() throws Exception {
         ensemble.restore(1);

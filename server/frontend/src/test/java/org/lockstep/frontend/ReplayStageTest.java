@@ -185,6 +185,7 @@ class ReplayStageTest {
     }
 
     @Tag("slow")
+    @Tag("release")
     @Test
     void aClientThatDoesNotReadIsPacedAndMissesNothing() throws Exception {
         long zxid = writeBacklog();

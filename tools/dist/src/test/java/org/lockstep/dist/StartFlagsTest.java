@@ -38,6 +38,7 @@ class StartFlagsTest {
         assertFalse(start(flags).contains("Inline"));
     }
 
+    @Tag("release")
     @Test
     void theInitialHeapYieldsToTheUsersFlags() throws Exception {
         String flags = "-XX:+PrintCommandLineFlags -version";

@@ -16,6 +16,7 @@ import org.lockstep.wire.door.FreePorts;
 /** Scripts that source zkEnv.sh and call ZooKeeper's main classes by name. */
 @Tag("slow")
 @Tag("scripts")
+@Tag("release")
 class ZooKeeperMainsTest {
     /** Its arguments are the installation, the configuration directory and a free port. */
     private static final String SCRIPT = """

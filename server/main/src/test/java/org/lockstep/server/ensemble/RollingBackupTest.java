@@ -52,6 +52,7 @@ class RollingBackupTest {
     private volatile boolean writing = true;
     private volatile boolean following = true;
 
+    @Tag("release")
     @Test
     void everyMomentOfARollingRestartCanBeRestored() throws Exception {
         // The backup follows only members, and the test waits for it to use each server.

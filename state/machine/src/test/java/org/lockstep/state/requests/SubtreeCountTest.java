@@ -52,6 +52,7 @@ class SubtreeCountTest {
     }
 
     @Tag("slow")
+    @Tag("release")
     @Test
     void itIsExactAmidWritesRollbacksAndCheckpoints() {
         for (int seed = 0; seed < 25; seed++) {
