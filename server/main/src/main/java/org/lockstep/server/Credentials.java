@@ -38,7 +38,7 @@ final class Credentials {
         sasl = SaslLogin.open(config.sasl());
         if (sasl != null) {
             closer.add(sasl);
-            warnIfFipsForbids(sasl.usesPasswords(), "clients");
+            refuseIfFipsForbids(sasl.usesPasswords(), "clients");
         }
         providers = Providers.open(config.authProviders(), config.authProviderPath(), server);
         if (providers != null) {
@@ -68,16 +68,14 @@ final class Credentials {
         PeerSaslConfig proofs = config.peerSasl();
         peerTls = tls == null ? null : openPeerTls(tls);
         PeerSasl peerSasl = proofs == null ? null : closer.add(new PeerSasl(proofs));
-        warnIfFipsForbids(peerSasl != null && peerSasl.usesPasswords(), "servers");
+        refuseIfFipsForbids(peerSasl != null && peerSasl.usesPasswords(), "servers");
         return PeerSecurity.of(peerTls, peerSasl);
     }
 
-    private void warnIfFipsForbids(boolean usesPasswords, String who) {
+    private void refuseIfFipsForbids(boolean usesPasswords, String who) throws ConfigException {
         if (usesPasswords && config.fipsMode()) {
-            LOG.warn(
-                    "Despite fips-mode=true, {} can log in with DIGEST-MD5, which ZooKeeper would refuse; remove the"
-                            + " passwords from the JAAS file to prevent that",
-                    who);
+            throw new ConfigException("fips-mode=true forbids DIGEST-MD5, but the JAAS file has passwords for " + who
+                    + "; replace them with Kerberos or certificates, or set fips-mode=false");
         }
     }
 

@@ -257,7 +257,7 @@ public enum Setting {
     ENSEMBLE_NAMES(RIGHTS, "ensembleAuthName", text("comma-separated"), "–", AT_ONCE,
         "Names of this ensemble. A client that asks for another (`addauth ensemble NAME`) is disconnected"),
     FIPS_MODE(RIGHTS, "fips-mode", isTrue(), "false", RESTART,
-        "Use only the JDK's providers for TLS. DIGEST-MD5 remains accepted, with a warning"),
+        "Use only the JDK's providers for TLS. The server does not start with DIGEST-MD5 passwords in its JAAS file"),
     SESSION_SECRET_FILE(RIGHTS, "sessionSecretFile", text("a file"), "–", RESTART,
         "File with a [session secret](security.md#session-secrets) of at least 16 characters"),
     SESSION_SECRET_USE(RIGHTS, "sessionSecretUse", text("accepted, given, required"), "accepted", RESTART,

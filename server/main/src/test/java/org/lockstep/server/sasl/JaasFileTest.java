@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -15,8 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.lockstep.server.config.ConfigException;
+import org.lockstep.server.ensemble.EmbeddedEnsemble;
 
 class JaasFileTest {
     private static final String CLEAN = """
@@ -62,6 +65,20 @@ class JaasFileTest {
                         () -> find(CLEAN.replace("user_bob=", "user_bob ").getBytes("UTF-16")))
                 .getMessage();
         assertTrue(message.contains(directory.resolve("jaas.conf").toString()) && message.contains("Line 4"), message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Server, clients", "QuorumServer, servers"})
+    void fipsModeRefusesPasswords(String section, String who) throws Exception {
+        String learner = "QuorumLearner { Module required username=\"bob\" password=\"plain\"; };";
+        find((CLEAN.replace("Server", section) + learner).getBytes(StandardCharsets.UTF_8));
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(directory, "no-sync", 3)
+                .with("quorum.auth.enableSasl", "true")
+                .with("fips-mode", "true")) {
+            String refusal =
+                    assertThrows(Exception.class, () -> ensemble.start(1)).getMessage();
+            assertTrue(refusal.contains("forbids DIGEST-MD5, but the JAAS file has passwords for " + who), refusal);
+        }
     }
 
     private JaasSection find(byte[] content) throws Exception {
