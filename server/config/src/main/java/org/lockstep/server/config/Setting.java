@@ -160,7 +160,7 @@ public enum Setting {
     CRL(TLS, "ssl.crl", isTrue(), "false", AT_ONCE,
         "Check certificates against their revocation lists, and reject them if that is impossible"),
     OCSP(TLS, "ssl.ocsp", isTrue(), "false", AT_ONCE,
-        "Check revocation with OCSP. With `ssl.crl`, revocation lists are the fallback"),
+        "Check revocation with OCSP. With `ssl.crl`, revocation lists are the fallback, and the default is the JVM's `ocsp.enable`"),
     CERT_RELOAD(TLS, "client.certReload", isTrue(), "true", AT_ONCE,
         "Reload key and trust stores when they change"),
     CONTEXT_SUPPLIER(TLS, "ssl.context.supplier.class", text("a class"), "–", RESTART,

@@ -2,6 +2,7 @@ package org.lockstep.server.config;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -168,6 +169,9 @@ final class TlsReader {
                     "remove it, and let that class check for revoked certificates"));
             }
         }
+        // As in ZooKeeper 3.10 and the JDK, ocsp.enable only chooses how revocation is checked, not whether.
+        Setting ocsp = keys.of(Setting.OCSP);
+        source.value(ocsp, ocsp.form, source.flag(keys.of(Setting.CRL)) && Boolean.parseBoolean(Security.getProperty("ocsp.enable")));
         source.value(keys.of(Setting.CERT_RELOAD));
     }
 

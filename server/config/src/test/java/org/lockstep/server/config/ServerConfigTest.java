@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -418,6 +419,20 @@ class ServerConfigTest {
         ServerConfig files = read("secureClientPort=2281", "ssl.keyStore.location=" + key, "ssl.trustStore.location=" + key);
         ServerConfig supplied = read("secureClientPort=2281", "ssl.keyStore.location=" + key, "ssl.context.supplier.class=Own");
         assertEquals(files.tls(), files.changeTo(supplied).config().tls(), "else all whom the JDK trusts come in");
+    }
+
+    @Test
+    void theJvmChoosesOcspWhereRevocationIsChecked(@TempDir Path dir) throws Exception {
+        String keys = "ssl.keyStore.location=" + write(dir.resolve("key.pem"), "-");
+        assertFalse(read("secureClientPort=2281", keys, "ssl.crl=true").tls().ocsp());
+        Security.setProperty("ocsp.enable", "true");
+        try {
+            assertTrue(read("secureClientPort=2281", keys, "ssl.crl=true").tls().ocsp());
+            assertFalse(read("secureClientPort=2281", keys, "ssl.crl=true", "ssl.ocsp=false").tls().ocsp());
+            assertFalse(read("secureClientPort=2281", keys).tls().ocsp());
+        } finally {
+            Security.setProperty("ocsp.enable", "false");
+        }
     }
 
     @Test

@@ -14,7 +14,6 @@ import java.security.cert.PKIXRevocationChecker.Option;
 import java.security.cert.X509CertSelector;
 import java.util.EnumSet;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
@@ -36,15 +35,6 @@ final class Revocation {
     /** Also if the JVM's own trust manager does the checks. */
     static boolean isInForce(TlsConfig config) {
         return checks(config) || Boolean.getBoolean("com.sun.net.ssl.checkRevocation");
-    }
-
-    /** The JDK and ZooKeeper 3.9 ignore {@code ocsp.enable} alone, so obeying it would lock out those whom they admit. */
-    static Optional<String> warning(TlsConfig config) {
-        boolean ignored = Boolean.parseBoolean(Security.getProperty("ocsp.enable")) && !isInForce(config)
-                && config.supplier() == null
-                && config.clientAuth() != TlsConfig.ClientAuth.NONE && config.keyStore().key().startsWith("ssl.");
-        return !ignored ? Optional.empty() : Optional.of("Revoked certificates are accepted although the JVM has ocsp.enable=true,"
-                + " which makes ZooKeeper 3.10 reject them; set " + config.keyStore().key().replace("keyStore.location", "ocsp=true"));
     }
 
     /** Who is trusted, as long as nobody has revoked the certificate; who cannot be looked up is not. */

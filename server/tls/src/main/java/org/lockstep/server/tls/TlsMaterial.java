@@ -192,7 +192,6 @@ final class TlsMaterial {
 
     void logFindings() {
         provider.warnings().forEach(LOG::warn);
-        Revocation.warning(config).ifPresent(LOG::warn);
         problems().forEach(problem -> LOG.error("TLS cannot work: {}", problem));
     }
 }
