@@ -34,7 +34,7 @@ final class RestartNeeds {
         if (setting == Setting.SERVERS) {
             return isLeftBehind() ? List.of() : serverLines();
         }
-        if (!setting.live && (isSideEffect(setting) || isInForce(setting))) {
+        if (isSideEffect(setting) || isInForce(setting)) {
             return List.of();
         }
         String old = running.shown(setting);

@@ -150,7 +150,7 @@ public final class ServerConfig {
             if (Objects.equals(values.get(setting), read.values.get(setting))) {
                 continue;
             }
-            if (setting.live && !waitsForSupplier(setting, read) && !losesKeys(setting, read)) {
+            if (setting.live && !waitsForSupplier(setting, read) && !waitsForPort(setting, read)) {
                 merged.put(setting, read.values.get(setting));
                 lines.add(setting.key + " is now " + read.shown(setting) + ", was " + shown(setting));
             } else {
@@ -178,8 +178,11 @@ public final class ServerConfig {
         return new ServerConfig(changed, given, ensemble, notices, warnings, exportedKeys);
     }
 
-    /** Ports that speak TLS do so until a restart, so they keep their keys when the file no longer has usable ones. */
-    private static boolean losesKeys(Setting setting, ServerConfig read) {
+    /** Only a restart turns a port's TLS on or off, so its settings stay when the file no longer has usable ones. */
+    private boolean waitsForPort(Setting setting, ServerConfig read) {
+        if (setting.section == Setting.Section.TLS) {
+            return tls() == null || read.tls() == null;
+        }
         return setting.section == Setting.Section.PEER_TLS && read.peerTls() == null && !TlsReader.adminUsesPeerKeys(read.values);
     }
 

@@ -117,6 +117,18 @@ class ReloadAdviceTest {
     }
 
     @Test
+    void theTlsPortComesAndGoesOnlyWithARestart() throws Exception {
+        ServerConfig plain = read("clientPort=2181");
+        ServerConfig secure = read("clientPort=2181\nsecureClientPort=2281\nssl.keyStore.location="
+                + Files.writeString(dir.resolve("key.pem"), "-"));
+
+        ConfigChange removal = secure.changeTo(plain);
+        assertEquals(secure.tls(), removal.config().tls());
+        assertEquals(List.of("secureClientPort stays 2281: 0 needs a restart"), removal.lines());
+        assertEquals(plain.tls(), plain.changeTo(secure).config().tls());
+    }
+
+    @Test
     void aNewSecretInTheSameFileIsNamedAsAChange() throws Exception {
         Path secret = Files.writeString(dir.resolve("secret"), "a".repeat(16));
         String text = "clientPort=2181\nsessionSecretFile=" + secret;
