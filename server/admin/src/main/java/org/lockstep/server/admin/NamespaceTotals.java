@@ -1,26 +1,21 @@
 package org.lockstep.server.admin;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.stats.NamespaceBytes;
 import org.lockstep.frontend.stats.NamespaceBytes.Total;
-import org.lockstep.server.config.ServerConfig;
-import org.lockstep.server.config.TlsConfig.ClientAuth;
-import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.ClientText;
-import org.lockstep.wire.Perms;
 
 /** The value of a metric that is split by top-level znode. */
 @NullMarked
 public record NamespaceTotals(Collection<Total> totals) {
-    /** Anyone can read metrics, so the names appear only if anyone could list the root as a client. */
-    static NamespaceTotals of(NamespaceBytes counted, ServerFacts server) {
-        boolean showsNames = admitsAnonymousClients(server.config()) && server.rootAllows(Perms.READ, Identities.NONE);
+    static NamespaceTotals of(NamespaceBytes counted) {
         Map<String, Total> byName = new TreeMap<>();
         for (Total total : counted.totals()) {
-            String name = showsNames ? ClientText.inOneLine(total.namespace()) : NamespaceBytes.OTHER;
+            String name = ClientText.inOneLine(total.namespace());
             byName.merge(
                     name,
                     new Total(name, total.requests(), total.bytes()),
@@ -29,10 +24,9 @@ public record NamespaceTotals(Collection<Total> totals) {
         return new NamespaceTotals(byName.values());
     }
 
-    private static boolean admitsAnonymousClients(ServerConfig config) {
-        boolean needsCertificate =
-                config.clientPort() == ServerConfig.NO_PORT && config.tls().clientAuth() == ClientAuth.NEED;
-        return config.requiredAuthSchemes().isEmpty() && !needsCertificate;
+    /** For a caller that may not list the root. */
+    public NamespaceTotals withoutNames() {
+        return new NamespaceTotals(List.of(new Total(NamespaceBytes.OTHER, requests(), bytes())));
     }
 
     long requests() {

@@ -149,13 +149,13 @@ final class PipelineMetrics {
                     PER_NAMESPACE,
                     "bytes",
                     "Size of successful read replies",
-                    server -> NamespaceTotals.of(server.stats().pipeline().readBytes, server)),
+                    server -> NamespaceTotals.of(server.stats().pipeline().readBytes)),
             Figure.asked(
                     "write_per_namespace",
                     PER_NAMESPACE,
                     "bytes",
                     "Size of local writes",
-                    server -> NamespaceTotals.of(server.stats().pipeline().writtenBytes, server)));
+                    server -> NamespaceTotals.of(server.stats().pipeline().writtenBytes)));
 
     private static final List<Figure> WATCHES = List.of(
             watchers("node_created_watch_count", "creation", EventType.NODE_CREATED),

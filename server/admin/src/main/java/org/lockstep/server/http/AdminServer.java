@@ -98,9 +98,9 @@ public final class AdminServer {
         if (!query.path().equals("/metrics")) {
             return null;
         }
-        PrometheusText text = new PrometheusText();
         MetricRegistry meters = facts.ask(ServerFacts::metrics);
         List<Reading> asked = meters == null ? null : facts.ask(self -> self.isServing() ? Figures.asked(self) : null);
+        PrometheusText text = new PrometheusText(asked != null && Admission.mayListRoot(facts, query));
         text.metric("lockstep_serving", "gauge", "1 when this server accepts clients, otherwise 0; always present");
         text.sample("lockstep_serving", "", asked != null && Boolean.TRUE.equals(facts.ask(ServerFacts::isAvailable)) ? 1 : 0);
         if (meters != null) {

@@ -4,12 +4,15 @@ import io.netty.util.NetUtil;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.server.admin.Facts;
+import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.AdminConfig;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.config.TlsConfig.ClientAuth;
 import org.lockstep.server.http.CommandPages.Failure;
 import org.lockstep.state.acl.DigestAuth;
 import org.lockstep.state.acl.Identities;
+import org.lockstep.wire.Perms;
 
 /**
  * Keeps the admin port from being a way around the client port. Only an admitted caller gets znodes, their names,
@@ -85,6 +88,16 @@ public final class Admission {
                         "this server requires client certificates: present one over HTTPS, or sign in as the super"
                                 + " user; see docs/reference/security.md")
                 : null;
+    }
+
+    /** Whether the caller may see the names of the top-level znodes. */
+    static boolean mayListRoot(Facts facts, Query query) {
+        ServerConfig config = facts.ask(ServerFacts::config);
+        if (config == null || refusal(config, query) != null) {
+            return false;
+        }
+        Identities caller = SignedIn.identitiesOf(query, config);
+        return Boolean.TRUE.equals(facts.ask(server -> server.rootAllows(Perms.READ, caller)));
     }
 
     /** Whether those who get past the admin port's TLS handshake are admitted on this host without a password. */

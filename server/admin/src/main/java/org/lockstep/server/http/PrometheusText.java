@@ -22,6 +22,11 @@ final class PrometheusText implements JvmMetrics.Sink {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final StringBuilder text = new StringBuilder(32 << 10);
+    private final boolean showsNamespaces;
+
+    PrometheusText(boolean showsNamespaces) {
+        this.showsNamespaces = showsNamespaces;
+    }
 
     PrometheusText add(List<Reading> readings) {
         readings.forEach(this::add);
@@ -39,7 +44,7 @@ final class PrometheusText implements JvmMetrics.Sink {
             }
         } else if (reading.value() instanceof NamespaceTotals namespaces) {
             metric(name, "summary", help(figure));
-            namespaces.totals().forEach(total -> {
+            (showsNamespaces ? namespaces : namespaces.withoutNames()).totals().forEach(total -> {
                 String key = JvmMetrics.label("key", total.namespace());
                 sample(name + "_count", key, total.requests());
                 sample(name + "_sum", key, total.bytes());

@@ -347,7 +347,7 @@ public enum Setting {
     METRICS_NEED_CLIENT_AUTH(OPERATORS, "metricsProvider.ssl.need.client.auth", isTrue(), "true", RESTART,
         "Require a certificate from scrapers. Needs a trust store"),
     METRICS_WANT_CLIENT_AUTH(OPERATORS, "metricsProvider.ssl.want.client.auth", isTrue(), "true", RESTART,
-        "Ask scrapers for a certificate when none is required"),
+        "Ask scrapers for a certificate when none is required. Ignored without a trust store"),
     METRICS_PROTOCOLS(OPERATORS, "metricsProvider.ssl.enabledProtocols", text("comma-separated"), "TLSv1.3,TLSv1.2", RESTART,
         "Allowed TLS versions"),
     METRICS_CIPHERS(OPERATORS, "metricsProvider.ssl.ciphersuites", text("comma-separated"), "secure defaults", RESTART,

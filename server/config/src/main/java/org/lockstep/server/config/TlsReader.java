@@ -303,8 +303,10 @@ final class TlsReader {
         if (port < 0) {
             return null;
         }
+        // A certificate admits its caller, and anyone can get one that the JDK's own store trusts.
+        boolean wants = (Boolean) values.get(Setting.METRICS_WANT_CLIENT_AUTH) && values.get(Setting.METRICS_TRUST_STORE) != null;
         TlsConfig.ClientAuth clientAuth = (Boolean) values.get(Setting.METRICS_NEED_CLIENT_AUTH) ? TlsConfig.ClientAuth.NEED
-            : (Boolean) values.get(Setting.METRICS_WANT_CLIENT_AUTH) ? TlsConfig.ClientAuth.WANT : TlsConfig.ClientAuth.NONE;
+            : wants ? TlsConfig.ClientAuth.WANT : TlsConfig.ClientAuth.NONE;
         return new AdminConfig.Https(port, new TlsConfig(store(values, TlsKeys.METRICS_KEY), store(values, TlsKeys.METRICS_TRUST),
             clientAuth, texts(values.get(Setting.METRICS_PROTOCOLS)), texts(values.get(Setting.METRICS_CIPHERS)),
             provider(values, null), true, false, false, true, null));

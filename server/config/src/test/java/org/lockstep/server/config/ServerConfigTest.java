@@ -436,6 +436,17 @@ class ServerConfigTest {
     }
 
     @Test
+    void scrapersAreAskedForACertificateOnlyWithATrustStore(@TempDir Path dir) throws Exception {
+        Path store = write(dir.resolve("key.pem"), "-");
+        system.setProperty("zookeeper.metricsProvider.className", AdminConfig.PROMETHEUS);
+        String[] lines = {"metricsProvider.httpsPort=7443", "metricsProvider.ssl.need.client.auth=false",
+            "metricsProvider.ssl.keyStore.location=" + store};
+        assertEquals(TlsConfig.ClientAuth.NONE, read(lines).admin().metricsTls().clientAuth());
+        system.setProperty("zookeeper.metricsProvider.ssl.trustStore.location", store.toString());
+        assertEquals(TlsConfig.ClientAuth.WANT, read(lines).admin().metricsTls().clientAuth());
+    }
+
+    @Test
     void serverLinesMayLiveInADynamicFile(@TempDir Path dir) throws Exception {
         Path dynamic = write(dir.resolve("zoo.cfg.dynamic"), "server.3=localhost:1:2;2199\nversion=1a\n");
         assertEquals(3, read("clientPort", "dynamicConfigFile=" + dynamic).serverId());

@@ -23,12 +23,14 @@ import org.lockstep.server.ensemble.EmbeddedEnsemble;
 import org.lockstep.server.serving.TestClient;
 import org.lockstep.state.acl.DigestAuth;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.door.FreePorts;
 
 /** The admin port is no way around the client port. A caller at 127.0.0.2 stands for another host. */
 class OtherHostsTest {
     private static final String OWN_HOST = "127.0.0.1";
     private static final String OTHER_HOST = "127.0.0.2";
     private static final String MADE_UP = "Authorization: digest made:up";
+    private static final String SUPER = "Authorization: digest super:password";
     private static final String SECRET = "swordfish";
     private static final List<String> PROTECTED = List.of(
             "/page/znode?path=/",
@@ -62,12 +64,16 @@ class OtherHostsTest {
                 .orElseThrow();
     }
 
-    private String get(String from, String path, String... headers) throws IOException {
+    private static String get(int port, String from, String path, String... headers) throws IOException {
         try (Socket socket = new Socket(OWN_HOST, port, InetAddress.getByName(from), 0)) {
             String request = "GET " + path + " HTTP/1.0\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
         }
+    }
+
+    private String get(String from, String path, String... headers) throws IOException {
+        return get(port, from, path, headers);
     }
 
     private int status(String from, String path, String... headers) throws IOException {
@@ -82,6 +88,22 @@ class OtherHostsTest {
         assertEquals(200, status(OWN_HOST, "/health/live"));
         new Socket("127.0.0.3", port).close();
         assertThrows(ConnectException.class, () -> new Socket("127.0.0.4", port).close());
+    }
+
+    @Test
+    void onlyAdmittedScrapersGetTheNamesOfNamespaces() throws Exception {
+        int metrics = FreePorts.next();
+        ensemble.with("metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
+                .with("metricsProvider.httpHost", OWN_HOST)
+                .with("metricsProvider.httpPort", String.valueOf(metrics))
+                .start(1);
+        openAdminPort();
+        ensemble.create(1, "/" + SECRET);
+
+        assertTrue(get(metrics, OWN_HOST, "/metrics").contains(SECRET));
+        String forStranger = get(metrics, OTHER_HOST, "/metrics", MADE_UP);
+        assertFalse(forStranger.contains(SECRET));
+        assertTrue(forStranger.contains("write_per_namespace_count{key=\"/\"} 1.0"));
     }
 
     @Test
