@@ -1,12 +1,16 @@
 package org.lockstep.server.http;
 
 import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.AdminConfig;
+import org.lockstep.server.config.EnsembleServer;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.config.TlsConfig.ClientAuth;
 import org.lockstep.server.http.CommandPages.Failure;
@@ -72,6 +76,12 @@ public final class Admission {
                     "a caller on another host needs the super user's password or a client certificate: sign in as"
                             + " the super user, or ask on the server's own host; see docs/reference/security.md");
         }
+        if (!origin.isEncrypted() && !admin.openToOtherHosts() && !isOwnName(config, origin.hostName())) {
+            return new Failure(
+                    403,
+                    "the host name in the URL is not in this server's configuration, so the request may come from a"
+                            + " foreign web page: use localhost or an IP address, or sign in as the super user");
+        }
         Set<String> required = config.requiredAuthSchemes();
         if (!required.isEmpty() && caller.ids().stream().noneMatch(id -> required.contains(id.scheme()))) {
             String remedy = required.contains(DigestAuth.SCHEME)
@@ -90,6 +100,26 @@ public final class Admission {
                 : null;
     }
 
+    /**
+     * The owner of a domain can point it at this host, and so let a web page in a local browser read the answers (DNS
+     * rebinding). A lookup would therefore prove nothing. Nobody owns an address, or a name without a dot.
+     */
+    private static boolean isOwnName(ServerConfig config, String name) {
+        if (!name.contains(".") || NetUtil.isValidIpV4Address(name) || NetUtil.isValidIpV6Address(name)) {
+            return true;
+        }
+        Stream<String> ofPorts = Stream.of(config.bindAddress(), config.secureBindAddress())
+                .filter(Objects::nonNull)
+                .map(InetSocketAddress::getHostString);
+        Stream<String> ofServers = config.ensemble().servers().stream()
+                .flatMap(server -> Stream.concat(
+                        server.addresses().stream().map(EnsembleServer.Address::host),
+                        Stream.of(server.clientHost(), server.secureHost())));
+        return Stream.of(ofPorts, ofServers, config.admin().addresses().stream())
+                .flatMap(names -> names)
+                .anyMatch(name::equalsIgnoreCase);
+    }
+
     /** Whether the caller may see the names of the top-level znodes. */
     static boolean mayListRoot(Facts facts, Query query) {
         ServerConfig config = facts.ask(ServerFacts::config);
@@ -105,6 +135,7 @@ public final class Admission {
         AdminConfig admin = config.admin();
         boolean hasCertificate =
                 admin.tls() != null && admin.tls().clientAuth() == ClientAuth.NEED && !admin.takesPlainText();
-        return refusal(config, new Origin(NetUtil.LOCALHOST4, true, true, hasCertificate), Identities.NONE) == null;
+        Origin origin = new Origin(NetUtil.LOCALHOST4, true, true, hasCertificate, "");
+        return refusal(config, origin, Identities.NONE) == null;
     }
 }

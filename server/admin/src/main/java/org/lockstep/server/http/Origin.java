@@ -15,9 +15,10 @@ import org.jspecify.annotations.NullMarked;
  * @param isOwnHost whether the caller runs on the server's host
  * @param isEncrypted whether it uses HTTPS
  * @param hasCertificate whether it has presented a certificate that the port trusts
+ * @param hostName the name or address by which it calls the server, without the port; empty if it gives none
  */
 @NullMarked
-record Origin(InetAddress address, boolean isOwnHost, boolean isEncrypted, boolean hasCertificate) {
+record Origin(InetAddress address, boolean isOwnHost, boolean isEncrypted, boolean hasCertificate, String hostName) {
     /**
      * A proxy on this host speaks for others. An HTTP proxy says so in a header, and a service mesh's sidecar connects
      * from a loopback address of its own, such as 127.0.0.6.
@@ -28,7 +29,8 @@ record Origin(InetAddress address, boolean isOwnHost, boolean isEncrypted, boole
         boolean isForwarded = headers.contains("Forwarded") || headers.contains("X-Forwarded-For");
         boolean isOwnHost = !isForwarded && (from.equals(to) || from.equals(NetUtil.LOCALHOST4));
         SslHandler tls = channel.pipeline().get(SslHandler.class);
-        return new Origin(from, isOwnHost, tls != null, tls != null && hasCertificate(tls));
+        String hostName = headers.get("Host", "").replaceFirst(":\\d*$", "");
+        return new Origin(from, isOwnHost, tls != null, tls != null && hasCertificate(tls), hostName);
     }
 
     private static boolean hasCertificate(SslHandler tls) {

@@ -20,10 +20,10 @@ class AdmissionTest {
     private static final Identities BOB = new Identities(List.of(new Id("digest", "bob:x")));
     private static final Identities SUPER = new Identities(List.of(DigestAuth.SUPER));
     private static final InetAddress ADDRESS = InetAddress.getLoopbackAddress();
-    private static final Origin OWN_HOST = new Origin(ADDRESS, true, false, false);
-    private static final Origin OTHER_HOST = new Origin(ADDRESS, false, false, false);
-    private static final Origin ENCRYPTED = new Origin(ADDRESS, false, true, false);
-    private static final Origin CERTIFIED = new Origin(ADDRESS, false, true, true);
+    private static final Origin OWN_HOST = new Origin(ADDRESS, true, false, false, "localhost");
+    private static final Origin OTHER_HOST = new Origin(ADDRESS, false, false, false, "zk.test");
+    private static final Origin ENCRYPTED = new Origin(ADDRESS, false, true, false, "zk.test");
+    private static final Origin CERTIFIED = new Origin(ADDRESS, false, true, true, "zk.test");
 
     @TempDir
     private Path directory;
@@ -56,6 +56,14 @@ class AdmissionTest {
         assertEquals(200, status(OTHER_HOST, SUPER, "secureClientPort=2281", keys, "clientPort=2181"));
         assertEquals(200, status(ENCRYPTED, SUPER, "secureClientPort=2281", keys));
         assertEquals(403, status(ENCRYPTED, BOB, "secureClientPort=2281", keys, "ssl.clientAuth=none"));
+    }
+
+    @Test
+    void theOwnHostMayUseTheNamesInTheConfiguration() throws ConfigException {
+        Origin byName = new Origin(ADDRESS, true, false, false, "ZK.test");
+        assertEquals(403, status(byName, BOB, "clientPort=2181"));
+        assertEquals(200, status(byName, BOB, "clientPort=2181", "server.1=zk.test:2888:3888"));
+        assertEquals(200, status(byName, BOB, "clientPort=2181", "admin.serverAddress=zk.test"));
     }
 
     @Test

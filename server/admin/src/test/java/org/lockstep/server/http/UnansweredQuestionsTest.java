@@ -45,7 +45,8 @@ class UnansweredQuestionsTest {
     private final CommandPages commands = new CommandPages(facts, "/commands", new ServerCommands("").all(Map::of, new BackupToken(facts)));
 
     private static Query get(String path, Map<String, String> parameters, String authorization) {
-        return new Query("GET", path, parameters, authorization, new Origin(InetAddress.getLoopbackAddress(), true, false, false), null);
+        Origin origin = new Origin(InetAddress.getLoopbackAddress(), true, false, false, "");
+        return new Query("GET", path, parameters, authorization, origin, null);
     }
 
     /** With all answers the status is {@code usual}; without any one of them the client hears that nobody serves now. */

@@ -107,6 +107,22 @@ class OtherHostsTest {
     }
 
     @Test
+    void aForeignDomainThatPointsAtThisHostGetsOnlyMonitoring() throws Exception {
+        ensemble.start(1);
+        openAdminPort();
+        String foreign = "Host: 127.0.0.1.foreign.test:" + port;
+        for (String path : PROTECTED) {
+            assertEquals(403, status(OWN_HOST, path, MADE_UP, foreign), path);
+        }
+        assertEquals(200, status(OWN_HOST, "/health/ready", foreign));
+        assertEquals(200, status(OWN_HOST, "/commands/mntr", foreign));
+        assertEquals(200, status(OWN_HOST, "/page/znode?path=/", SUPER, foreign));
+        for (String own : List.of("localhost:8080", "zk1", "127.0.0.1:8080", "[::1]", "[::ffff:127.0.0.1]:8080")) {
+            assertEquals(200, status(OWN_HOST, "/page/znode?path=/", "Host: " + own), own);
+        }
+    }
+
+    @Test
     void aStrangerGetsOnlyHealthAndMetrics() throws Exception {
         ensemble.start(1);
         openAdminPort();
