@@ -29,10 +29,15 @@ final class Browser implements AutoCloseable {
     /** An environment variable, for containers: Chromium's sandbox needs user namespaces, which Docker denies. */
     private static final String NO_SANDBOX = "CHROMIUM_NO_SANDBOX";
 
+    /** Leads to 127.0.0.1, but pages take it for another host. */
+    static final String OTHER_HOST = "other-host.test";
+
     /** What the page complained of: scripts that failed, and what its Content-Security-Policy has kept it from. */
     final List<String> complaints = new CopyOnWriteArrayList<>();
     /** Every address that the page has asked. */
     final List<String> requests = new CopyOnWriteArrayList<>();
+    /** The value of every Authorization header that the page has sent. */
+    final List<String> passwords = new CopyOnWriteArrayList<>();
     private final Process process;
     private final WebSocket socket;
     private final Map<Integer, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
@@ -42,7 +47,8 @@ final class Browser implements AutoCloseable {
     Browser(Path directory) throws Exception {
         List<String> command = new ArrayList<>(List.of("chromium", "--headless", "--disable-gpu", "--hide-scrollbars",
                 "--disable-dev-shm-usage", "--no-first-run", "--disable-quic", "--disable-background-networking",
-                "--disable-component-update", "--disable-sync", "--remote-debugging-port=0", "--user-data-dir=" + directory));
+                "--disable-component-update", "--disable-sync", "--remote-debugging-port=0", "--user-data-dir=" + directory,
+                "--no-proxy-server", "--host-resolver-rules=MAP " + OTHER_HOST + " 127.0.0.1"));
         if (new UnixSystem().getUid() == 0 || "true".equals(System.getenv(NO_SANDBOX))) {
             command.add("--no-sandbox"); // Chromium refuses to run as root with its sandbox
         }
@@ -86,6 +92,11 @@ final class Browser implements AutoCloseable {
 
     void open(String url) throws Exception {
         call("Page.navigate", Map.of("url", url));
+    }
+
+    /** From now on, servers take this browser for one on another host. */
+    void pretendToUseAProxy() throws Exception {
+        call("Network.setExtraHTTPHeaders", Map.of("headers", Map.of("X-Forwarded-For", "192.0.2.1")));
     }
 
     /** What {@code script} comes to in the page; its exceptions fail the test. */
@@ -155,7 +166,10 @@ final class Browser implements AutoCloseable {
             }
             JsonNode about = message.get("params");
             switch (message.get("method").textValue()) {
-                case "Network.requestWillBeSent" -> requests.add(about.at("/request/url").textValue());
+                case "Network.requestWillBeSent" -> {
+                    requests.add(about.at("/request/url").textValue());
+                    passwords.addAll(about.at("/request/headers").findValuesAsText("Authorization"));
+                }
                 case "Runtime.exceptionThrown" -> complaints.add(about.toString());
                 case "Log.entryAdded" -> complaints.add(about.at("/entry/text").textValue());
                 default -> { }

@@ -405,7 +405,21 @@ class PageTest {
                     + "document.getElementById('form').dispatchEvent(new Event('change'))");
             browser.await("document.getElementById('data').textContent.startsWith('000000  7b 22 3c 62 3e ')");
             assertEquals(List.of(), browser.complaints);
+            assertSendsNoPasswordWhereHttpsIsRequired(browser);
         }
+    }
+
+    /** The client port is on loopback, so other hosts need HTTPS. */
+    private static void assertSendsNoPasswordWhereHttpsIsRequired(Browser browser) throws Exception {
+        assertFalse(browser.passwords.isEmpty(), "on the server's host, the page has sent it");
+        browser.pretendToUseAProxy();
+        browser.open("http://" + Browser.OTHER_HOST + ":" + port + "/znodes");
+        browser.await("document.getElementById('error')?.textContent.includes('needs HTTPS') ?? false");
+        browser.passwords.clear();
+        browser.run("document.getElementById('error').textContent = ''; document.getElementById('user').value = 'bob';"
+                + "document.getElementById('password').value = 'secret'; document.querySelector('#sign button').click()");
+        browser.await("document.getElementById('error').textContent.includes('needs HTTPS')");
+        assertEquals(List.of(), browser.passwords);
     }
 
     @Test

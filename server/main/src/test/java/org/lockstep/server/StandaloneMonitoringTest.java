@@ -255,6 +255,8 @@ class StandaloneMonitoringTest {
     @Test
     void namespacesAreNamedOnlyWhileAnyoneMayListTheRoot() throws Exception {
         client.create("/a\"b\\c", "");
+        client.create("/a\u202eb", "");
+        client.create("/a\u200bb", "");
         client.create("/app", "");
         client.create("/app/x", "12345");
         client.call(OpCode.GET_DATA, getBody("/app/x", false));
@@ -263,6 +265,7 @@ class StandaloneMonitoringTest {
         assertEquals(2, samples.get("write_per_namespace_count{key=\"app\"}"));
         assertEquals(4 + 5 + 68, samples.get("read_per_namespace_sum{key=\"app\"}"), "length, data and stat");
         assertEquals(1, samples.get("write_per_namespace_count{key=\"a\\\"b\\\\c\"}"));
+        assertEquals(2, samples.get("write_per_namespace_count{key=\"a?b\"}"), "one series, without format characters");
         assertNull(samples.get("read_per_namespace_sum{key=\"nothing\"}"));
 
         restrictRoot(Perms.ALL & ~Perms.READ);

@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +79,11 @@ class OtherHostsTest {
 
     private int status(String from, String path, String... headers) throws IOException {
         return Integer.parseInt(get(from, path, headers).split(" ")[1]);
+    }
+
+    private boolean showsUsersToSuper(String from) throws IOException {
+        String body = get(from, SessionsPage.URL, SUPER).split("\r\n\r\n", 2)[1];
+        return (Boolean) ((Map<?, ?>) Json.parse(body.getBytes(ISO_8859_1))).get("shows_users");
     }
 
     @Test
@@ -152,6 +158,8 @@ class OtherHostsTest {
                 assertFalse(get(OTHER_HOST, path, MADE_UP).contains(SECRET), path);
             }
             assertFalse(get(OTHER_HOST, "/page/status").contains(SECRET));
+            assertTrue(showsUsersToSuper(OWN_HOST));
+            assertFalse(showsUsersToSuper(OTHER_HOST), "the password came in the clear");
         }
     }
 }
