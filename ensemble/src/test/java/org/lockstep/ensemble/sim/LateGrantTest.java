@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,8 +23,12 @@ import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.member.Bench;
 import org.lockstep.ensemble.core.member.PlantedBug;
 
-/** Leases that a voter must not grant, although it is asked. */
+/** Leases that a voter must not grant, although it is asked, or must not take for ended. */
 class LateGrantTest {
+    private static final int SLEW_SEEDS = 5;
+    /** The default of chrony's {@code maxslewrate}. */
+    private static final double SLEW_MAX = 1.0 / 12;
+
     /** Only leases pass to and from server 1. Server 2 decides a view without it, and server 3 never hears of that. */
     private static void run() {
         Bench bench = new Bench(3);
@@ -68,6 +73,39 @@ class LateGrantTest {
         if (bench.reads(2)) {
             throw new SimulationFailure("server 3 may read, although a view without it is decided");
         }
+    }
+
+    /** Server 1 has the slowest clock, and seems to have exited. The others have the fastest. */
+    private static void cutOffSlowClock(long seed) {
+        ScriptedRun run = new ScriptedRun(seed, 3, 0, DURABLE, PlantedBug.NONE);
+        SimNode reader = run.node(1);
+        List<SimNode> others = List.of(run.node(2), run.node(3));
+        reader.slewClock(-SLEW_MAX);
+        others.forEach(node -> node.slewClock(SLEW_MAX));
+        run.runMillis(1000);
+        run.await("lease", reader::mayRead);
+
+        run.disconnect(1, 2, 3);
+        others.forEach(node -> node.processGone(reader.self()));
+        run.await(
+                "view without server 1",
+                () -> run.simulation.checker().lastDecided().memberOn(1) == null);
+        if (reader.mayRead()) {
+            throw new SimulationFailure("server 1 may read, although a view without it is decided");
+        }
+    }
+
+    @Test
+    void aLeaseEndsInTimeWhileChronySlewsTheClocksApart() {
+        LongStream.rangeClosed(1, SLEW_SEEDS).forEach(LateGrantTest::cutOffSlowClock);
+    }
+
+    @Tag("slow")
+    @Tag("planted")
+    @Test
+    void itFindsAMarginOfAnEighth() {
+        new PlantedCore(List.of(PlantedBug.edit("context/Leases", "nanos + nanos / 4", "nanos + nanos / 8")))
+                .assertFinds("server 1 may read", SLEW_SEEDS, LateGrantTest::cutOffSlowClock);
     }
 
     private static List<Integer> membersKnownTo(Bench bench, int index) {

@@ -47,6 +47,7 @@ final class SimNode {
     /** Whether it has clients outside the view, which it serves or holds. */
     private boolean servesOutside;
     private long clockOffset;
+    private double slew;
     private long tickAt;
     private long ticks;
     private boolean hasTicked;
@@ -187,7 +188,7 @@ final class SimNode {
         reads = new SimReads(simulation, this, config.bug());
         simulation.trace(serverId, "starts", self.incarnation());
         simulation.network().started(serverId);
-        clock = simulation.now() + clockOffset;
+        clock = readClock();
         startedAt = clock - carried.aloneNanos();
         carried = CarryOver.NONE;
         tickAt = Long.MAX_VALUE;
@@ -219,10 +220,10 @@ final class SimNode {
         }
         whenAwake(() -> {
             tickAt = Long.MAX_VALUE;
-            if (!hasTicked || simulation.now() + clockOffset >= core.nextTickAt()) {
+            if (!hasTicked || readClock() >= core.nextTickAt()) {
                 hasTicked = true;
                 ticks++;
-                core.tick(simulation.now() + clockOffset);
+                core.tick(readClock());
             }
             perform();
         });
@@ -234,8 +235,8 @@ final class SimNode {
     }
 
     private void advance() {
-        clock = Math.max(clock, simulation.now() + clockOffset);
-        core.advance(simulation.now() + clockOffset);
+        clock = Math.max(clock, readClock());
+        core.advance(readClock());
     }
 
     /** Runs now, or when the pause is over; not at all once the process is dead. */
@@ -282,6 +283,17 @@ final class SimNode {
 
     void jumpClock(long nanos) {
         clockOffset += nanos;
+    }
+
+    /** From now on the clock gains this share of the time that passes, or loses it if that is negative. */
+    void slewClock(double share) {
+        long before = readClock();
+        slew = share;
+        clockOffset += before - readClock();
+    }
+
+    private long readClock() {
+        return simulation.now() + (long) (simulation.now() * slew) + clockOffset;
     }
 
     void slowDown(int factor) {
@@ -357,7 +369,7 @@ final class SimNode {
             if (message instanceof Message.Feed feed && skipsFeed()) {
                 core.handle(new Input.SkippedFeed(from, feed)); // as a server does that is behind with applying
             } else {
-                core.message(from, message, simulation.now() + clockOffset);
+                core.message(from, message, readClock());
             }
             perform();
         });
@@ -430,11 +442,11 @@ final class SimNode {
 
     /** Whether its clients' reads may be answered now. Asks for a lease if one is needed. */
     boolean mayRead() {
-        if (core != null && core.wantLease(simulation.now() + clockOffset)) {
+        if (core != null && core.wantLease(readClock())) {
             long mine = process;
             simulation.after(1, () -> input(mine, unchanged -> { }));
         }
-        return core != null && core.mayRead(simulation.now() + clockOffset);
+        return core != null && core.mayRead(readClock());
     }
 
     /**
@@ -559,7 +571,7 @@ final class SimNode {
         mine.effects().clear();
         reads.look();
         if (core == mine && hasTicked) {
-            scheduleTick(Math.max(1, mine.nextTickAt() - simulation.now() - clockOffset));
+            scheduleTick(Math.max(1, (long) ((mine.nextTickAt() - readClock()) / (1 + slew))));
         }
     }
 

@@ -14,9 +14,9 @@ import org.lockstep.ensemble.core.time.RunningClock;
  *
  * <p>A member asks the voters for a lease when reads need one, and states how long it will rely on it. The member is a voter, too.
  * With grants from a majority, itself included, it may read until the lease ends. A voter accepts a view that leaves out a member
- * only when the stated time, plus an eighth, has passed since its last grant, and it grants that member nothing while it holds or has
+ * only when the stated time, plus a quarter, has passed since its last grant, and it grants that member nothing while it holds or has
  * accepted such a view. The majority that a view needs has a voter in common with the one that granted, so no view without the
- * member is decided while the member may read. Clocks need not agree, but their rates must differ by less than an eighth.
+ * member is decided while the member may read. Clocks need not agree, but their rates must differ by less than a quarter.
  *
  * <p>A view with other voters ends all grants in the same way, because its majorities need not overlap with the old ones. For the same
  * reason a voter then grants only to members that know of that view: any other would count the grant towards a majority of the old
@@ -115,8 +115,9 @@ public final class Leases {
         return mayHaveOldRelease ? Math.max(LeaseLength.NANOS_MAX, context.options.failureTimeoutNanos() * 8 / 10) : LeaseLength.NANOS_MAX;
     }
 
+    /** By default, chrony slews a clock by up to a twelfth, so two rates can differ by 18.2 %. */
     private static long withMargin(long nanos) {
-        return nanos + nanos / 8;
+        return nanos + nanos / 4;
     }
 
     private Other of(int serverId) {
