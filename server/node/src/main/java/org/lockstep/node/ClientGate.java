@@ -1,28 +1,41 @@
 package org.lockstep.node;
 
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.node.membership.GrowthGuard;
 import org.lockstep.replica.view.EnsembleView;
+import org.lockstep.replica.view.RoleReport;
 import org.lockstep.replica.view.ViewListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Passes views to the front end, except while the {@link GrowthGuard} keeps clients out. On the main event loop. */
+/** Passes views to the front end, except while a {@link Guard} keeps clients out. On the main event loop. */
 @NullMarked
 final class ClientGate implements ViewListener {
-    private final GrowthGuard growth;
+    private static final Logger LOG = LoggerFactory.getLogger(ClientGate.class);
+
+    private final List<Guard> guards;
     private final ViewListener frontend;
     private @Nullable EnsembleView view;
+    private @Nullable RoleReport refusal;
     private boolean open;
 
-    ClientGate(GrowthGuard growth, ViewListener frontend) {
-        this.growth = growth;
+    interface Guard {
+        /** Why this server may not take clients in the view that has begun; null if it may. */
+        @Nullable
+        RoleReport refusal();
+    }
+
+    /** @param guards the first that refuses gives the reason */
+    ClientGate(List<Guard> guards, ViewListener frontend) {
+        this.guards = guards;
         this.frontend = frontend;
     }
 
     @Override
     public void viewBegan(EnsembleView next) {
         view = next;
-        if (growth.admitsClients()) {
+        if (admitsClients()) {
             open = true;
             frontend.viewBegan(next);
         } else if (open) {
@@ -33,9 +46,26 @@ final class ClientGate implements ViewListener {
 
     /** Opens or closes the gate within a view. No slot may be half applied. */
     void update() {
-        if (view != null && growth.admitsClients() != open) {
+        if (view != null && admitsClients() != open) {
             viewBegan(view);
         }
+    }
+
+    private boolean admitsClients() {
+        RoleReport before = refusal;
+        refusal = null;
+        for (int i = 0; i < guards.size() && refusal == null; i++) {
+            refusal = guards.get(i).refusal();
+        }
+        if (refusal != null && !refusal.equals(before)) {
+            LOG.info("This server refuses clients: {}", refusal.cause());
+        }
+        return refusal == null;
+    }
+
+    /** The report of a server whose replica is ready, but whose clients are kept out. */
+    RoleReport explain(RoleReport report) {
+        return report.ready() && refusal != null ? refusal : report;
     }
 
     @Override

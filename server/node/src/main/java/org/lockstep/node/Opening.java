@@ -21,6 +21,7 @@ import org.lockstep.node.membership.ReconfigPlanner;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.replica.view.EnsembleView;
+import org.lockstep.replica.view.RoleReport;
 import org.lockstep.replica.view.ViewListener;
 import org.lockstep.server.config.EnsembleServer;
 
@@ -46,6 +47,8 @@ final class Opening {
     private final MembershipKeeper keeper;
     private List<@Nullable ServerSettings> announced = List.of();
     private boolean reopening;
+    /** Null until the front end is attached. */
+    private @Nullable ClientGate gate;
 
     Opening(
             Host host,
@@ -97,8 +100,9 @@ final class Opening {
                 reconfig(),
                 keeper::shownIn,
                 keeper::pendingList,
-                () -> growth.explain(watch.explain(replica.status().report()))));
-        ClientGate clients = new ClientGate(growth, frontend);
+                () -> report(watch)));
+        ClientGate clients = new ClientGate(List.of(growth::refusal), frontend);
+        gate = clients;
         PeriodicChecks checks = new PeriodicChecks(loop, () -> check(watch, clients), this::isChanging);
         replica.setViewListener(new Views(watch, checks, clients));
         closer.add(replica.shutdown()::stop);
@@ -109,6 +113,11 @@ final class Opening {
             host.ready();
         }
         platform.serve();
+    }
+
+    private RoleReport report(MembershipWatch watch) {
+        RoleReport report = watch.explain(replica.status().report());
+        return gate == null ? report : gate.explain(report);
     }
 
     private void check(MembershipWatch watch, ClientGate clients) {

@@ -83,11 +83,8 @@ public final class GrowthGuard {
         return foreignIds().isEmpty() ? null : copies.ensembleToJoin(onlyVoterId());
     }
 
-    /**
-     * Decides whether this server may take clients in the view that has begun. {@link #explain} gives the reason until
-     * the next call.
-     */
-    public boolean admitsClients() {
+    /** Why this server may not take clients in the view that has begun; null if it may. */
+    public @Nullable RoleReport refusal() {
         if (isGrowing() && onlyVoterId() == configured.myId()) {
             copies.announce();
         }
@@ -106,7 +103,7 @@ public final class GrowthGuard {
         } else {
             refusal = null;
         }
-        return refusal == null;
+        return refusal;
     }
 
     private void refuseFor(RoleReport conflict) {
@@ -140,11 +137,6 @@ public final class GrowthGuard {
                         + " zkServer.sh recover --join ID on each, and start them (docs/tasks/join-standalone-servers.md)."
                         + " If a server.N line is wrong, correct it instead.",
                 false);
-    }
-
-    /** The report of a server whose replica is ready, but whose clients are kept out. */
-    public RoleReport explain(RoleReport report) {
-        return report.ready() && refusal != null ? refusal : report;
     }
 
     /** Why the configured list may not be adopted yet; null if it may. */
