@@ -252,7 +252,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} may hold wrong data and cannot repair itself"
-          description: "Clients may read different data at different servers. Start any missing voter, and read this server's log."
+          description: "It refuses clients. Start any missing voter, and read this server's log."
           runbook: docs/tasks/troubleshooting.md#data-is-damaged-or-lost
       - alert: CertificateExpiresSoon
         expr: lockstep_tls_certificates_expiring > 0

@@ -501,7 +501,7 @@ tests:
           - exp_labels: {severity: warning, job: zk, instance: a}
             exp_annotations:
               summary: "a may hold wrong data and cannot repair itself"
-              description: "Clients may read different data at different servers. Start any missing voter, and read this server's log."
+              description: "It refuses clients. Start any missing voter, and read this server's log."
               runbook: docs/tasks/troubleshooting.md#data-is-damaged-or-lost
   - name: releases with the same name in different namespaces
     interval: 1m

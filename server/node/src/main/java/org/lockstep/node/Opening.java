@@ -101,7 +101,7 @@ final class Opening {
                 keeper::shownIn,
                 keeper::pendingList,
                 () -> report(watch)));
-        ClientGate clients = new ClientGate(List.of(growth::refusal), frontend);
+        ClientGate clients = new ClientGate(List.of(growth::refusal, replica.digests()::refusal), frontend);
         gate = clients;
         PeriodicChecks checks = new PeriodicChecks(loop, () -> check(watch, clients), this::isChanging);
         replica.setViewListener(new Views(watch, checks, clients));
@@ -147,6 +147,7 @@ final class Opening {
         }
         return !announced.equals(before)
                 || !replica.status().role().servesClients()
+                || replica.digests().refusal() != null
                 || keeper.isChanging()
                 || growth.isGrowing();
     }

@@ -71,6 +71,10 @@ final class Divergence {
                 world.runTo(() -> isUnsettled(1) && isUnsettled(2), RECOVERY_NANOS),
                 "a tie between sound files raises no alarm%n%s",
                 simulation);
+        require(
+                !serves(simulation.machine(1)) && !serves(simulation.machine(2)),
+                "a state is served although it is in dispute%n%s",
+                simulation);
 
         IntStream.rangeClosed(1, config.servers()).forEach(mayDiscard::add); // the third may copy either state
         simulation.machine(3).start();

@@ -109,7 +109,7 @@ class DivergedServerTest {
     }
 
     @Test
-    void inAViewOfTwoTheFilesDecideOrBothKeepTheirState() throws Exception {
+    void inAViewOfTwoTheFilesDecideOrBothRefuseClients() throws Exception {
         try (LogLines log = new LogLines();
                 EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3)) {
             ensemble.form();
@@ -131,6 +131,11 @@ class DivergedServerTest {
             assertTrue(log.has("All keep their state"));
             assertTrue(gauge(ensemble, 2, "state.digest_mismatches") > 0);
             assertEquals(List.of(1L, 0L), quarantined(ensemble, 1, 2));
+            for (int id : List.of(1, 2)) {
+                assertThrows(IOException.class, () -> new TestClient(ensemble.clientPort(id)), "server " + id);
+                assertTrue(ensemble.word(id, "srvr").contains("Start the missing voters"));
+            }
+            ensemble.awaitView(2, 1, 2);
 
             ensemble.start(3); // it may copy either state, and then votes for that one
             ensemble.await("the third vote", () -> ensemble.startedOver(1) || ensemble.startedOver(2));

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.replica.digest.DigestReport.FileStatus;
 import org.lockstep.replica.digest.DigestSamples.Sample;
+import org.lockstep.replica.view.RoleReport;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.tables.ContentCheck;
 import org.slf4j.Logger;
@@ -29,6 +30,9 @@ import org.slf4j.LoggerFactory;
  *   <li>It gives up a file that does not match its own digest, but only while another member has no such problem.
  * </ul>
  *
+ * <p>A server whose state may be wrong takes no clients ({@link #refusal}). It stays in the view, so that a voter that
+ * returns can join and decide.
+ *
  * <p>All methods run on the main event loop.
  */
 @NullMarked
@@ -43,6 +47,10 @@ public final class DigestCheck {
     /** How often to check the file again, and log again, while a problem lasts. */
     private static final int REPEAT_TICKS = 120;
 
+    private static final String DISPUTE_REMEDY = "Start the missing voters; or stop the server that is wrong, move its"
+            + " state.* files away and start it again";
+    private static final String MISMATCH_REMEDY = "Start the other voters, or restore a backup";
+
     private final StateMachine state;
     private final Host host;
     private final DigestSamples samples = new DigestSamples();
@@ -53,6 +61,7 @@ public final class DigestCheck {
     private List<Object> lastInputs = List.of();
 
     private Set<Integer> outvoted = Set.of();
+    private Set<Integer> disputedWith = Set.of();
     private long lastMatchedKey;
     private int disputeTicks;
     private int disputeNumber;
@@ -162,8 +171,7 @@ public final class DigestCheck {
             file.rejectContent();
         } else if (isTimeToLogUnsettled()) {
             LOG.error("Some znodes in this server's state file are missing or outdated, and no other member reports a"
-                    + " sound state to copy. This server keeps its state, and clients may read wrong data. Start the"
-                    + " other voters, or restore a backup");
+                    + " sound state to copy. This server keeps its state, and refuses clients. " + MISMATCH_REMEDY);
         }
     }
 
@@ -229,6 +237,7 @@ public final class DigestCheck {
     }
 
     private void continueDispute(Tally tally, Map<Integer, DigestReport> reports) {
+        disputedWith = tally.differing();
         if (disputeTicks == 0) {
             host.checkpoint(); // a wrong read shows in the file only after its consequences are stored
         }
@@ -243,9 +252,8 @@ public final class DigestCheck {
         } else if (isTimeToLogUnsettled()) {
             LOG.error(
                     "This server's state differs from that of servers {} at {}, and neither a majority nor the file"
-                            + " checks have shown which is right. All keep their state, so clients may read different"
-                            + " data. Start the missing voters; or stop the server that is wrong, move its state.* files"
-                            + " away and start it again",
+                            + " checks have shown which is right. All keep their state, and refuse clients. "
+                            + DISPUTE_REMEDY,
                     tally.differing(),
                     tally.sample().position());
         }
@@ -292,6 +300,25 @@ public final class DigestCheck {
             unsettled = false;
             fileStatus = FileStatus.PRESUMED_SOUND;
         }
+    }
+
+    /**
+     * Why this server may not take clients; null if it may. A dispute counts only once the reports on their way have
+     * had time to arrive, because a majority usually ends it at once.
+     */
+    public @Nullable RoleReport refusal() {
+        if (fileStatus == FileStatus.MISMATCH) {
+            return new RoleReport(
+                    "waiting", "some znodes in its state file are missing or outdated", MISMATCH_REMEDY + ".", false);
+        }
+        if (disputeTicks <= PATIENCE_TICKS) {
+            return null;
+        }
+        return new RoleReport(
+                "waiting",
+                "its state differs from that of servers " + disputedWith + ", and no majority shows which is right",
+                DISPUTE_REMEDY + ".",
+                false);
     }
 
     /** At how many positions the other servers' digests have matched this server's. Any thread. */
