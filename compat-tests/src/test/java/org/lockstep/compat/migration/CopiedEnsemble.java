@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -360,16 +361,17 @@ final class CopiedEnsemble implements AutoCloseable {
                 assertEquals(0, joined.code(), joined::toString);
             }
         }
-        start(survivor);
+        launch(survivor);
         start(IntStream.of(all()).filter(id -> id != survivor).toArray());
     }
 
-    /** The same for a stopped ensemble, but no other server joins. An observer becomes a voter for this one start. */
+    /** The same for a stopped ensemble, but the survivor is the only listed server, and a voter, for this one start. */
     void recoverAlone(int survivor) throws Exception {
         Path zooCfg = server(survivor).logFile().resolveSibling("zoo.cfg");
         String key = "server." + survivor;
-        String line = options(survivor).config().getProperty(key);
-        options(survivor).set(key, line.replace(":observer", ""));
+        Properties before = options(survivor).config();
+        IntStream.of(all()).forEach(id -> options(survivor).unset("server." + id));
+        options(survivor).set(key, before.getProperty(key).replace(":observer", "")).set("standaloneEnabled", "false");
         try {
             try (Writer out = Files.newBufferedWriter(zooCfg)) {
                 options(survivor).config().store(out, null);
@@ -378,7 +380,10 @@ final class CopiedEnsemble implements AutoCloseable {
             assertEquals(0, report.code(), report::toString);
             start(survivor);
         } finally {
-            options(survivor).set(key, line);
+            options(survivor).unset("standaloneEnabled");
+            for (int id : all()) {
+                options(survivor).set("server." + id, before.getProperty("server." + id));
+            }
         }
     }
 

@@ -93,9 +93,7 @@ final class LiveServerFacts implements ServerFacts {
     @Override
     public RoleReport role() {
         RoleReport report = withQuarantineAdvice(peers.explain(backend.role().get()));
-        // The membership keeps clients away from data that may be a copy of a running server's.
-        return !report.ready() || desk.isServing() ? report : new RoleReport(Role.STARTING.label(),
-                "its data comes from a server with another id, and the other voters have not joined it yet", "Start the other voters.", false);
+        return !report.ready() || desk.isServing() ? report : new RoleReport(Role.STARTING.label(), "it takes no clients yet", "", false);
     }
 
     /** The core sees only an empty disk, and does not know that the data is still beside it. */

@@ -101,7 +101,8 @@ final class Opening {
                 keeper::shownIn,
                 keeper::pendingList,
                 () -> report(watch)));
-        ClientGate clients = new ClientGate(List.of(growth::refusal, replica.digests()::refusal), frontend);
+        ClientGate clients =
+                new ClientGate(List.of(growth::refusal, replica.digests()::refusal, keeper::refusal), frontend);
         gate = clients;
         PeriodicChecks checks = new PeriodicChecks(loop, () -> check(watch, clients), this::isChanging);
         replica.setViewListener(new Views(watch, checks, clients));
@@ -149,6 +150,7 @@ final class Opening {
                 || !replica.status().role().servesClients()
                 || replica.digests().refusal() != null
                 || keeper.isChanging()
+                || keeper.refusal() != null
                 || growth.isGrowing();
     }
 

@@ -201,6 +201,28 @@ class EditedListsTest {
         }
     }
 
+    /** As the chart scales: down by reconfig, and up by a list that the new servers get first. */
+    @Test
+    void oneVoterServesAfterAReconfigButNotOnceItsListNamesMoreAgain() throws Exception {
+        ensemble.reconfigurable().with("bootstrap.wait", "0").form();
+        ensemble.reconfig(1, null, "2,3");
+        ensemble.stop(2);
+        ensemble.stop(3);
+        ensemble.restart(1);
+        write(1, "/with-the-old-list");
+        edit(1, 1);
+
+        int[] five = {1, 2, 3, 4, 5};
+        ensemble.listing(4, five).start(4);
+        write(4, "/through-a-new-server");
+        ensemble.listing(1, five).restart(1);
+        ensemble.await("it waits or serves", () -> ensemble.word(1, "srvr").matches("(?s).*(only voter|Mode:).*"));
+        assertThrows(IOException.class, () -> new TestClient(ensemble.clientPort(1)), "a write would have one copy");
+        ensemble.await("its follower waits too", () -> ensemble.word(4, "srvr").contains("server 1 is the only voter"));
+        ensemble.listing(5, five).start(5);
+        write(4, "/with-a-majority");
+    }
+
     @Test
     void emptyServersThatStartFirstWaitForTheStandaloneServersData() throws Exception {
         ensemble.listing(1).start(1);
@@ -221,7 +243,7 @@ class EditedListsTest {
         ensemble.with("featureLevel", "1").listing(1).start(1);
         write(1, "/kept");
         ensemble.listing(2, 1, 2).start(2);
-        edit(1, 1, 2);
+        ensemble.listing(1, 1, 2).restart(1);
         ensemble.await("the reason is logged", () -> log.has("is not adopted: that needs feature level 2"));
         assertEquals(List.of(1), ensemble.server(1).memberIds());
 

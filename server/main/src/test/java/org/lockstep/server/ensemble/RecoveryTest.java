@@ -90,6 +90,10 @@ class RecoveryTest {
         assertTrue(findings.laterViewPossible());
         assertThrows(RecoveryException.class, () -> join(1, recovered));
         join(4, recovered);
+        ensemble.start(1);
+        ensemble.await("it waits or serves", () -> ensemble.word(1, "srvr").matches("(?s).*(only voter|Mode:).*"));
+        assertThrows(IOException.class, () -> new TestClient(ensemble.clientPort(1)), "a write would have one copy");
+        ensemble.stop(1);
         try (LogLines log = new LogLines()) {
             ensemble.start(4);
             ensemble.await("the blank server is refused", () -> log.has("server 4 belongs to ensemble " + recovered));

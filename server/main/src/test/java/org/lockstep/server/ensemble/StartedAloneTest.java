@@ -34,6 +34,7 @@ class StartedAloneTest {
     private static final int READ_AND_CREATE = 5;
     private static final int ORIGINAL = 9;
     private static final String CONFLICT = "answered as another ensemble";
+    private static final String ONE_VOTER = "is the only voter so far";
     private static final String CHOOSE = "Choose the ensemble whose data you want";
 
     @TempDir
@@ -150,13 +151,12 @@ class StartedAloneTest {
         ensemble.stop(3);
 
         list(1);
-        ensemble.create(1, "/alone");
         list(2);
         ensemble.awaitView(1, 1, 2);
         ensemble.create(2, "/together");
         list(3);
         ensemble.awaitView(1, 1, 2, 3);
-        assertTrue(ensemble.has(3, "/alone") && ensemble.has(3, "/together"));
+        assertTrue(ensemble.has(3, "/together"));
     }
 
     @Test
@@ -165,7 +165,7 @@ class StartedAloneTest {
         cloneStandalone(1, 2, 3);
         ensemble.with(2, "server.1", ensemble.address(ORIGINAL)); // server 2 answers, but cannot reach server 1
         list(2);
-        ensemble.await("server 2 has begun", () -> ensemble.word(2, "srvr").contains("a server with another id"));
+        ensemble.await("server 2 has begun", () -> ensemble.word(2, "srvr").contains(ONE_VOTER));
         list(1);
         ensemble.await("they have met", () -> ensemble.word(1, "srvr").contains("the same data as server 2"));
         ensemble.stop(2);
@@ -184,7 +184,7 @@ class StartedAloneTest {
     void aCopyTakesItsFollowerAlong() throws Exception {
         cloneStandalone(1, 2);
         list(2, 3);
-        ensemble.await("server 3 follows", () -> ensemble.word(3, "srvr").contains("bootstrap.wait to connect"));
+        ensemble.await("server 3 follows", () -> ensemble.word(3, "srvr").contains(ONE_VOTER));
         list(1);
         ensemble.awaitView(1, 1, 2, 3);
         assertTrue(ensemble.has(3, "/kept"));
@@ -226,7 +226,8 @@ class StartedAloneTest {
             ensemble.stop(id);
             list(id);
             if (id == holder && id == 1 && id == ids[0]) {
-                ensemble.create(id, "/while-the-others-run-alone");
+                ensemble.await("it waits for the others", () -> log.has("[2, 3] cannot be reached"));
+                assertRefusesClients(id);
             }
         }
         ensemble.awaitView(1, 1, 2, 3);
@@ -268,7 +269,7 @@ class StartedAloneTest {
         ensemble.create(2, "/two");
         List.of(1, 2, 3).forEach(ensemble::stop);
         list(3, 1);
-        ensemble.await("server 3 follows", () -> ensemble.word(3, "srvr").contains("bootstrap.wait to connect"));
+        ensemble.await("server 3 follows", () -> ensemble.word(3, "srvr").contains(ONE_VOTER));
         assertRefusesClients(1, 3);
         list(2);
         for (int id = 1; id <= 3; id++) {
@@ -289,18 +290,19 @@ class StartedAloneTest {
     }
 
     @Test
-    void aServerThatServesAloneStopsWhenOtherDataAppears() throws Exception {
+    void aServerThatWaitsAloneNamesOtherDataWhenItAppears() throws Exception {
         ensemble.with("bootstrap.wait", "200");
         startAlone(1, 2);
         ensemble.create(1, "/one");
         ensemble.create(2, "/two");
-        ensemble.stop(1);
-        list(1);
         try (TestClient client = ensemble.client(1)) {
             succeed(client, OpCode.CREATE, TestClient.createBody("/lock", "", 1));
+            ensemble.stop(1);
+            list(1);
+            ensemble.await("it waits or serves", () -> ensemble.word(1, "srvr").matches("(?s).*(only voter|Mode:).*"));
+            assertRefusesClients(1);
             ensemble.stop(2);
             list(2);
-            assertTrue(client.isClosed());
             UUID chosen = awaitConflict(1);
 
             ensemble.stop(2);

@@ -19,11 +19,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds back an ensemble that has only ever had one voter, while zoo.cfg lists others. Those may have run alone too,
- * and then each would acknowledge writes that the others never see. The ensemble takes no clients and adopts no list:
+ * and then each would acknowledge writes that the others never see. The ensemble adopts no list:
  *
  * <ul>
  *   <li>until every listed voter has connected, or has had {@code bootstrap.wait} to do so;
- *   <li>from when a listed voter answers as another ensemble, until it connects as one of this.
+ *   <li>from when a listed voter answers as another ensemble, until it connects as one of this. It then takes no
+ *       clients either.
  * </ul>
  *
  * <p>{@link IdenticalCopies} end such a conflict by themselves. Followers of the one voter apply the same rules,
@@ -89,19 +90,10 @@ public final class GrowthGuard {
             copies.announce();
         }
         List<Integer> foreignIds = foreignIds();
-        if (!foreignIds.isEmpty()) {
-            refuseFor(copies.areIdentical(foreignIds) ? copyOf(foreignIds) : conflictWith(foreignIds));
-        } else if (mayBeCopy()) {
-            refusal = new RoleReport(
-                    "waiting",
-                    "its data comes from a server with another id, and the other voters have not joined it yet",
-                    "Start the other voters.",
-                    false);
-        } else if (isWaiting()) {
-            refusal = new RoleReport(
-                    "waiting", "the other listed voters have bootstrap.wait to connect before it serves", "", false);
-        } else {
+        if (foreignIds.isEmpty()) {
             refusal = null;
+        } else {
+            refuseFor(copies.areIdentical(foreignIds) ? copyOf(foreignIds) : conflictWith(foreignIds));
         }
         return refusal;
     }

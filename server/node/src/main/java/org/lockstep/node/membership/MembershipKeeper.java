@@ -18,6 +18,7 @@ import org.lockstep.metrics.Events;
 import org.lockstep.node.membership.ListSurvey.Verdict;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.view.EnsembleView;
+import org.lockstep.replica.view.RoleReport;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.EnsembleServer;
 import org.lockstep.server.config.ServerList;
@@ -101,6 +102,41 @@ public final class MembershipKeeper {
     /** Sentences on a voter's list that is not in force, and what it needs; empty if there is none. */
     public String pendingList() {
         return pendingList;
+    }
+
+    /**
+     * Keeps clients out while the ensemble has one voter whose list names more, as when it grows or has been recovered.
+     * Its operator counts on several copies of each write. Null if clients may come.
+     *
+     * <p>The list of a follower does not count while that of the voter is known: a new server lists itself before it is
+     * added, and Kubernetes restarts the voter with the new list only after the new servers are ready.
+     */
+    public @Nullable RoleReport refusal() {
+        ViewRecord decided = replica.status().decided();
+        if (decided == null || decided.voters().size() > 1) {
+            return null;
+        }
+        int voterId = decided.voters().getFirst().serverId();
+        Map<Integer, ConfiguredList> lists = announced.collect(List.of(voterId));
+        List<Integer> listedIds = lists.getOrDefault(voterId, own).voterIds();
+        if (listedIds.size() <= 1 || hasShrunkSinceList(voterId, decided, lists)) {
+            return null;
+        }
+        return new RoleReport(
+                "waiting",
+                "server " + voterId + " is the only voter so far, so a write would have one copy, although the voters "
+                        + listedIds + " are listed",
+                "Start the other voters. After a recovery, first run zkServer.sh recover --join on each. If they are"
+                        + " running, see the log of server " + voterId + ".",
+                false);
+    }
+
+    /** Whether a change has left this one voter on purpose, and its list has not been edited since. */
+    private boolean hasShrunkSinceList(int voterId, ViewRecord decided, Map<Integer, ConfiguredList> lists) {
+        Membership now = refresh();
+        long version = decided.rosterVersion();
+        boolean isBeingPublished = version > now.version() || version == now.version() && !now.isSettled();
+        return version > 0 && (isBeingPublished || !survey(now, decided, lists).isEdited(voterId));
     }
 
     public void viewBegan(EnsembleView next) {
@@ -235,13 +271,30 @@ public final class MembershipKeeper {
         return replica.status().hears(serverId) && !replica.lowDisk().hasStopped(serverId);
     }
 
+    private static List<Integer> voterIdsOf(ViewRecord decided) {
+        return decided.voters().stream().map(Voter::serverId).toList();
+    }
+
+    private @Nullable ConfiguredList published(Membership now) {
+        return now.version() == 0 ? null : new ConfiguredList(current.servers(), now.publishedVersion());
+    }
+
+    private ListSurvey survey(Membership now, ViewRecord decided, Map<Integer, ConfiguredList> lists) {
+        return new ListSurvey(
+                voterIdsOf(decided),
+                decided.countedVoterIds(),
+                lists,
+                published(now),
+                now.reconfigVersion(),
+                history,
+                moved);
+    }
+
     private void compareLists(Membership now, ViewRecord decided, int rank) {
-        List<Integer> voterIds = decided.voters().stream().map(Voter::serverId).toList();
+        List<Integer> voterIds = voterIdsOf(decided);
         Map<Integer, ConfiguredList> lists = announced.collect(voterIds);
-        ConfiguredList published =
-                now.version() == 0 ? null : new ConfiguredList(current.servers(), now.publishedVersion());
-        ListSurvey survey = new ListSurvey(
-                voterIds, decided.countedVoterIds(), lists, published, now.reconfigVersion(), history, moved);
+        ConfiguredList published = published(now);
+        ListSurvey survey = survey(now, decided, lists);
         boolean replicating = isReplicating(replica);
         pendingList = survey.pending()
                 .filter(list -> published == null || !list.matches(published))
