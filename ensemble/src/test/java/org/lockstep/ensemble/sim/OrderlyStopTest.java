@@ -11,14 +11,16 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
 
-/** A restart trusts a log that was closed cleanly, and no other. The checker fails the run if a write is lost. */
+/** A restart waits for missing servers, however whole the logs look. The checker fails the run if a write is lost. */
 @Tag("slow")
 class OrderlyStopTest {
     private static final long SEEDS = Long.getLong("sim.stopSeeds", 9);
@@ -39,6 +41,30 @@ class OrderlyStopTest {
                 .forEach(seed -> assertDoesNotThrow(() -> run(scenario, seed, PlantedBug.NONE), "seed " + seed));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oldCopiesWaitForTheServerWithNewerWrites(boolean cold) {
+        LongStream.rangeClosed(1, SEEDS).forEach(seed -> restoreMajority(seed, cold));
+    }
+
+    @Tag("planted")
+    @ParameterizedTest
+    @CsvSource({"CLOSED_LOG_ENDS_GRACE, true", "MEMBER_NOT_AWAITED, false"})
+    void theSimulatorFindsARestartThatDoesNotWait(PlantedBug bug, boolean cold) {
+        PlantedCore.with(bug).assertFinds("writes from before .* are lost", SEEDS, seed -> restoreMajority(seed, cold));
+    }
+
+    /** A coordinator of an older release does so. Only then can a false mark lose a write within the grace period. */
+    @Tag("planted")
+    @Test
+    void noWriteIsLostIfAClosedLogEndsTheGracePeriod() {
+        PlantedCore.with(PlantedBug.CLOSED_LOG_ENDS_GRACE).run(() -> {
+            for (Scenario scenario : Scenario.values()) {
+                LongStream.rangeClosed(1, SEEDS).forEach(seed -> run(scenario, seed, PlantedBug.NONE));
+            }
+        });
+    }
+
     @Tag("planted")
     @ParameterizedTest
     @CsvSource({
@@ -48,7 +74,7 @@ class OrderlyStopTest {
         "RESTART_BEHIND_STANDBY, DISK_RESTORED_BESIDE_STANDBY"
     })
     void theSimulatorFinds(PlantedBug bug, Scenario scenario) {
-        PlantedCore.with(bug)
+        PlantedCore.with(bug, PlantedBug.CLOSED_LOG_ENDS_GRACE)
                 .assertFinds(
                         PlantedBugTest.DELIVERED_SLOTS_LOST + "|reports .* had secured|is chosen twice",
                         SEEDS,
@@ -59,10 +85,10 @@ class OrderlyStopTest {
         FsyncPolicy policy = FsyncPolicy.values()[(int) (seed % FsyncPolicy.values().length)];
         int voters = scenario == Scenario.ANY_MAJORITY_RETURNS && seed % 4 == 0 ? 5 : 3;
         Outage outage = new Outage(seed, voters, policy, bug);
-        outage.simulation.settings().setRestartGrace(3600 * SECOND);
         if (scenario == Scenario.ANY_MAJORITY_RETURNS) {
             stopAllAndStartMajority(outage, voters);
         } else {
+            outage.simulation.settings().setRestartGrace(3600 * SECOND);
             outage.node(3).stop();
             outage.requireWrites(2 * SECOND, SECOND);
             switch (scenario) {
@@ -77,6 +103,29 @@ class OrderlyStopTest {
             outage.node(2).start();
         }
         outage.requireWrites(10 * SECOND, SECOND);
+    }
+
+    /** Servers 1 and 2 get copies back, and server 3 comes 4 s later. Cold copies are from a view without it. */
+    private static void restoreMajority(long seed, boolean cold) {
+        ScriptedRun run = new ScriptedRun(seed, 3, 0, FsyncPolicy.DURABLE, PlantedBug.NONE);
+        run.simulation.settings().setRestartGrace(10 * SECOND);
+        if (cold) {
+            run.node(3).stop();
+            run.awaitView(1, 2);
+            run.node(2).stop();
+            run.node(1).stop();
+        }
+        SimDisk first = run.node(1).disk().copy();
+        SimDisk second = run.node(2).disk().copy();
+        run.awaitRecovery();
+        run.kill(1, 2, 3);
+
+        run.simulation.allowBranches(run.simulation.checker().acknowledged());
+        run.node(1).restoreDisk(first);
+        run.node(2).restoreDisk(second);
+        run.start(1, 2);
+        run.runMillis(4000);
+        run.awaitRecovery();
     }
 
     /** Each server asks to leave first, so some stop in the middle of a view change. */

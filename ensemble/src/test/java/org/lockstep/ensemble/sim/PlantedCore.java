@@ -39,8 +39,9 @@ final class PlantedCore extends ClassLoader {
     }
 
     /** The core's own {@code Invariants} are turned off, so that the simulator has to find the bug by itself. */
-    static PlantedCore with(PlantedBug bug) {
-        List<SourceEdit> edits = new ArrayList<>(bug.edits());
+    static PlantedCore with(PlantedBug... bugs) {
+        List<SourceEdit> edits = new ArrayList<>();
+        List.of(bugs).forEach(bug -> edits.addAll(bug.edits()));
         if (!edits.isEmpty()) {
             edits.add(PlantedBug.edit("Invariants", "throw new", "new"));
         }

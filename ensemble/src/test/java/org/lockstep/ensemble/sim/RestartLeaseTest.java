@@ -11,7 +11,10 @@ import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
 
-/** Two servers restart without the third, whose lease they have forgotten. The failure timeout is 20 s. */
+/**
+ * Two servers restart without the third, whose lease they have forgotten. The failure timeout is 20 s, and there is no
+ * grace period.
+ */
 @Tag("slow")
 class RestartLeaseTest {
     private static final long TIMEOUT_NANOS = 20 * SECOND;
@@ -63,6 +66,7 @@ class RestartLeaseTest {
         return new Outage(Outage.config(1, 3, policy, PlantedBug.NONE), settings -> {
             settings.follow(levels);
             settings.setFailureTimeout(TIMEOUT_NANOS);
+            settings.setRestartGrace(0);
         });
     }
 

@@ -28,7 +28,7 @@ class OrderlyStopSimulationTest {
     private static final byte[] VALUE = new byte[50_000];
 
     @Test
-    void anyMajorityStartsWithoutTheGracePeriodAfterAnOrderlyStop() {
+    void anyMajorityStartsAfterTheGracePeriodAfterAnOrderlyStop() {
         for (int number = 1; number <= SEEDS; number++) {
             int voters = number % 4 == 0 ? 5 : 3;
             Simulation simulation = simulation(number, voters, FsyncPolicy.values()[number % 3], 3);
@@ -57,7 +57,7 @@ class OrderlyStopSimulationTest {
         Collections.shuffle(machines, random);
         long nanos = timeToServe(simulation, machines.subList(0, machines.size() / 2 + 1));
 
-        assertTrue(nanos < GRACE_NANOS / 2, run + " waits for " + nanos / MILLI + " ms");
+        assertTrue(nanos > GRACE_NANOS && nanos < 2 * GRACE_NANOS, run + " waits for " + nanos / MILLI + " ms");
         machines.forEach(Machine::start);
         simulation.finish();
         assertEquals(Map.of(), simulation.checker().lostWrites(), run);

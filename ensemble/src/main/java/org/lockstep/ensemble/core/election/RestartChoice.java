@@ -42,7 +42,7 @@ final class RestartChoice {
     /** @param awaitsPromise whether a running voter has not promised yet */
     Outcome choose(boolean awaitsPromise, boolean graceIsOver) {
         if (reports.coverAll()) {
-            if (!reports.coverAllWithoutAnyOne() && !graceIsOver && !allMembersReported()) {
+            if (!graceIsOver && awaitsDisk()) {
                 return waitForGrace();
             }
             return awaitsOwnProgress()
@@ -59,6 +59,14 @@ final class RestartChoice {
         Base base =
                 new Base(ViewRecord.Origin.RESTART_CUT, cut.source(), previous.viewId(), end, Lineage.Loss.UNSYNCED);
         return mayForget ? new Restart(base, !cut.fromCopy()) : waitForGrace();
+    }
+
+    /**
+     * Logs that look whole may have lost their ends, or be old copies, and only a missing disk can show that. A server
+     * leaves the view when it stops, so after an orderly stop the voters outside the view are awaited too.
+     */
+    private boolean awaitsDisk() {
+        return !allMembersReported() || reports.hasClosedLog() && !missingIds().isEmpty();
     }
 
     private Wait waitForGrace() {

@@ -76,18 +76,9 @@ record RestartReports(ViewRecord last, List<Candidate> candidates) {
                 || flushed > members - Math.min(members, last.majority());
     }
 
-    /**
-     * A disk can lose the end of its log unnoticed, so a restart waits a while for one report more than it needs. A
-     * log that was closed cleanly is not doubted, because it has recorded where it ends.
-     */
-    boolean coverAllWithoutAnyOne() {
-        return sources().stream().anyMatch(source -> source.progress().closedCleanly())
-                || candidates.stream().allMatch(doubted -> without(doubted).coverAll());
-    }
-
-    private RestartReports without(Candidate doubted) {
-        return new RestartReports(
-                last, candidates.stream().filter(voter -> voter != doubted).toList());
+    /** Whether a member has ended with an orderly stop. */
+    boolean hasClosedLog() {
+        return sources().stream().anyMatch(source -> source.progress().closedCleanly());
     }
 
     /**

@@ -171,6 +171,10 @@ public enum PlantedBug {
     LATE_PROMISE_IGNORED(edit("election/ViewChoice", "|| previous == null) {", "|| true) {")),
     /** Without histories, a standby joins a restart that lacks what it has applied. */
     STANDBY_JOINS_SHORTER_RESTART(edit("election/Joining", "|| disk.livedBefore(value);", "|| true;")),
+    /** A restart goes ahead at once if a log was closed in an orderly stop, although that log may be an old copy. */
+    CLOSED_LOG_ENDS_GRACE(edit("election/RestartChoice", "&& awaitsDisk()", "&& awaitsDisk() && !reports.hasClosedLog()")),
+    /** A restart does not wait for a member if the other logs claim to have everything. */
+    MEMBER_NOT_AWAITED(edit("election/RestartChoice", "return !allMembersReported() ||", "return")),
     /** The mark of an orderly stop is believed although the log ends before it. */
     MARK_OF_SHORTER_LOG_BELIEVED(
             edit("Recovered", "last.reaches(mark)", "true"),

@@ -129,6 +129,36 @@ class CopiedDiskTest {
         }
     }
 
+    /** The server that stops first is not in the last view of the copies. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    @Tag("slow")
+    void coldCopiesOfAMajorityWaitForTheServerWithNewerWrites(int stopsFirst) throws Exception {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3).with("restartGrace", "3600000")) {
+            ensemble.form();
+            List.of(stopsFirst, 2, 4 - stopsFirst).forEach(ensemble::stop);
+            for (int id = 1; id <= 2; id++) {
+                copy(ensemble.dataDir(id), dir.resolve("copy" + id));
+            }
+            ensemble.form();
+            ensemble.create(3, "/newer");
+            List.of(1, 2, 3).forEach(ensemble::stop);
+
+            for (int id = 1; id <= 2; id++) {
+                ensemble.wipe(id);
+                copy(dir.resolve("copy" + id), ensemble.dataDir(id));
+                ensemble.start(id);
+            }
+            ensemble.await(
+                    "they wait or serve",
+                    () -> (ensemble.word(1, "srvr") + ensemble.word(2, "srvr"))
+                            .matches("(?s).*(restartGrace|Mode:).*"));
+            ensemble.start(3);
+            assertTrue(ensemble.has(1, "/newer"));
+            assertEquals(List.of(), ensemble.failures);
+        }
+    }
+
     private static void recoverFromMovedCopy(ServerConfig config) throws Exception {
         Path current = config.dataDir().resolve("lockstep-3");
         DirectoryReplacement.deleteTree(current);
