@@ -24,6 +24,7 @@ import org.lockstep.fsync.FsyncPolicy;
 @Tag("slow")
 class OrderlyStopTest {
     private static final long SEEDS = Long.getLong("sim.stopSeeds", 9);
+    private static final long LONG_GRACE_NANOS = 3600 * SECOND;
 
     /** In all but the first, servers 1 and 2 are the last view, and only server 2 has all of its writes. */
     enum Scenario {
@@ -88,7 +89,7 @@ class OrderlyStopTest {
         if (scenario == Scenario.ANY_MAJORITY_RETURNS) {
             stopAllAndStartMajority(outage, voters);
         } else {
-            outage.simulation.settings().setRestartGrace(3600 * SECOND);
+            outage.simulation.settings().setRestartGrace(LONG_GRACE_NANOS);
             outage.node(3).stop();
             outage.requireWrites(2 * SECOND, SECOND);
             switch (scenario) {
@@ -190,8 +191,10 @@ class OrderlyStopTest {
         outage.node(2).stop();
         outage.node(1).stop();
         SimDisk stopped = outage.node(1).disk().copy();
+        outage.simulation.settings().setRestartGrace(0);
         outage.node(1).start();
         outage.node(2).start();
+        outage.simulation.settings().setRestartGrace(LONG_GRACE_NANOS);
         outage.requireWrites(2 * SECOND, SECOND);
         return stopped;
     }

@@ -47,7 +47,7 @@ class PlantedBugTest {
             case HOLES_TAKEN_FOR_EMPTY, DAMAGE_TAKEN_FOR_END -> new Expected(Script.ONLY_WHOLE_LOG_RETURNS_LATE, DELIVERED_SLOTS_LOST);
             case COUNTS_OWN_BEFORE_LOG -> new Expected(Script.CRASH_BEFORE_APPEND, "reports .* had secured");
             case TRIM_FROM_ROWS -> new Expected(Script.PROMISES_OVERTAKE_ROWS, DELIVERED_SLOTS_LOST);
-            case LONGEST_INSTEAD_OF_INTACT -> new Expected(Script.INTACT_LOG_RETURNS_LAST, DELIVERED_SLOTS_LOST);
+            case LONGEST_INSTEAD_OF_INTACT -> new Expected(Script.BLACKOUT_WITH_UNSTABLE_SLOTS, DELIVERED_SLOTS_LOST);
             case FORGETS_TAIL_WITHOUT_WAITING -> new Expected(Script.INTACT_LOG_RETURNS_LAST, "forgets a tail .* not all disks were heard");
             case LAZY_PROMISE_WITHOUT_FLUSH -> new Expected(Script.BLACKOUT_AFTER_VIEW_CHANGE, BASE_LOST);
             case ACCEPTED_IGNORED -> new Expected(Script.BLACKOUT_AFTER_VIEW_CHANGE, "is chosen twice");

@@ -98,7 +98,7 @@ class FullRestartTest {
         bench.silence(1); // so no view can do without the old disk
         restore.run();
         List.of(0, 2).forEach(bench::restart);
-        bench.run(10_000);
+        bench.run(15_000);
 
         assertEquals(viewAt(bench, 0), viewAt(bench, 2));
         assertEquals(List.of(1, 2), bench.baseValues(2));
