@@ -371,7 +371,9 @@ final class CopiedEnsemble implements AutoCloseable {
         String key = "server." + survivor;
         Properties before = options(survivor).config();
         IntStream.of(all()).forEach(id -> options(survivor).unset("server." + id));
-        options(survivor).set(key, before.getProperty(key).replace(":observer", "")).set("standaloneEnabled", "false");
+        options(survivor)
+                .set(key, before.getProperty(key).replace(":observer", ""))
+                .set("standaloneEnabled", "false");
         try {
             try (Writer out = Files.newBufferedWriter(zooCfg)) {
                 options(survivor).config().store(out, null);
