@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.lockstep.compat.servers.ServerProcess;
 
-/** With eventReplay, unmodified clients get the events that their persistent watches missed while they were disconnected. */
+/** With eventReplay, unmodified clients get the events that their persistent watches missed while disconnected. */
 @Tag("slow")
 class EventReplayTest {
     private static final int JOURNAL_BYTES = 1 << 20;
