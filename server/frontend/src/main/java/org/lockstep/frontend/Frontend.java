@@ -348,10 +348,22 @@ public final class Frontend implements ViewListener {
     }
 
     @Override
+    public void refusing(String cause) {
+        service.setRefusal(cause);
+        if (cause != null) {
+            closeSessions(true);
+        }
+    }
+
+    @Override
     public void excluded() {
         EnsembleView view = sessions.view();
         String reason = view == null || view.isMember() ? "No longer in the view" : "No longer following the log closely enough to serve";
-        Events.warn(LOG, EventTag.CLIENTS, "{}: closed {} connections, clients must reconnect to another server", reason, connections.count());
+        if (service.refusal() == null) {
+            Events.warn(LOG, EventTag.CLIENTS, "{}: closed {} connections, clients must reconnect to another server", reason, connections.count());
+        } else {
+            Events.warn(LOG, EventTag.CLIENTS, "This server has closed {} connections: {}", connections.count(), service.refusal());
+        }
         service.stoppedServing();
         sessions.leaveView();
         closeConnections();

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.admission.ConnectionLimits;
 import org.lockstep.frontend.auth.Authenticator;
 import org.lockstep.frontend.config.FrontendOptions;
@@ -46,6 +47,7 @@ final class SessionService {
     private Map<Connection, ConnectRequest> held = new LinkedHashMap<>();
 
     private long unservedSinceMillis;
+    private @Nullable String refusal;
 
     SessionService(
             RequestOrder order,
@@ -84,7 +86,17 @@ final class SessionService {
 
     boolean isReadOnly() {
         int delayMillis = Math.max(READ_ONLY_AFTER_MILLIS_MIN, options.get().tickTimeMillis());
-        return options.get().readOnlyMode() && !isServing() && clock.nowMillis() - unservedSinceMillis >= delayMillis;
+        return options.get().readOnlyMode() && refusal == null && !isServing() && clock.nowMillis() - unservedSinceMillis >= delayMillis;
+    }
+
+    /** Why this server's data must not be served, not even read-only; null if it may. */
+    @Nullable
+    String refusal() {
+        return refusal;
+    }
+
+    void setRefusal(@Nullable String cause) {
+        refusal = cause;
     }
 
     /** Starts the delay before read-only sessions are granted. */

@@ -132,6 +132,11 @@ final class ClientService {
             }
 
             @Override
+            public void refusing(@Nullable String cause) {
+                frontend.refusing(cause);
+            }
+
+            @Override
             public void excluded() {
                 viewMetrics.excluded();
                 frontend.excluded();

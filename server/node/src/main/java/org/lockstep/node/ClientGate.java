@@ -1,6 +1,7 @@
 package org.lockstep.node;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.replica.view.EnsembleView;
@@ -57,8 +58,11 @@ final class ClientGate implements ViewListener {
         for (int i = 0; i < guards.size() && refusal == null; i++) {
             refusal = guards.get(i).refusal();
         }
-        if (refusal != null && !refusal.equals(before)) {
-            LOG.info("This server refuses clients: {}", refusal.cause());
+        if (!Objects.equals(refusal, before)) {
+            frontend.refusing(refusal == null ? null : refusal.cause());
+            if (refusal != null) {
+                LOG.info("This server refuses clients: {}", refusal.cause());
+            }
         }
         return refusal == null;
     }

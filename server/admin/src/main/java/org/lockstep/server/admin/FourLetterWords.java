@@ -2,6 +2,7 @@ package org.lockstep.server.admin;
 
 import com.codahale.metrics.Gauge;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.lockstep.server.config.AdminConfig;
@@ -72,11 +73,16 @@ public final class FourLetterWords {
         return new WordAnswer.Text(server.isServing() ? serving.apply(server) : notServing(server, word));
     }
 
-    /** A low disk can be why a server does not serve, so an alert on {@code zk_disk_low} must not end then. */
+    /** A low disk or a disputed state can be why a server does not serve, so their alerts must not end then. */
     private static String notServing(ServerFacts server, String word) {
-        boolean reportsLowDisk = word.equals("mntr")
-                && server.metrics().getMetrics().get("disk.low") instanceof Gauge<?> low && low.getValue().equals(1);
-        return reportsLowDisk ? NOT_SERVING + "zk_disk_low\t1\n" : NOT_SERVING;
+        StringBuilder answer = new StringBuilder(NOT_SERVING);
+        for (String name : word.equals("mntr") ? List.of("disk.low", "state.disputed") : List.<String>of()) {
+            if (server.metrics().getMetrics().get(name) instanceof Gauge<?> gauge && gauge.getValue() instanceof Number value
+                    && value.intValue() == 1) {
+                answer.append("zk_").append(name.replace('.', '_')).append("\t1\n");
+            }
+        }
+        return answer.toString();
     }
 
     private static boolean knowsKeeperWords(ServerFacts server) {

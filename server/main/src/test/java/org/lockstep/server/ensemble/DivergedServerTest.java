@@ -112,7 +112,7 @@ class DivergedServerTest {
     void inAViewOfTwoTheFilesDecideOrBothRefuseClients() throws Exception {
         try (LogLines log = new LogLines();
                 EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3)) {
-            ensemble.form();
+            ensemble.with(2, "readonlymode.enabled", "true").form();
             createNode(ensemble);
             ensemble.stop(3);
             ensemble.stop(1);
@@ -131,7 +131,10 @@ class DivergedServerTest {
             assertTrue(log.has("All keep their state"));
             assertTrue(gauge(ensemble, 2, "state.digest_mismatches") > 0);
             assertEquals(List.of(1L, 0L), quarantined(ensemble, 1, 2));
+            Thread.sleep(2500); // read-only mode would have begun
+            assertTrue(log.has("connections: its state differs"));
             for (int id : List.of(1, 2)) {
+                assertTrue(ensemble.word(id, "mntr").endsWith("zk_state_disputed\t1\n"), "server " + id);
                 assertThrows(IOException.class, () -> new TestClient(ensemble.clientPort(id)), "server " + id);
                 assertTrue(ensemble.word(id, "srvr").contains("Start the missing voters"));
             }

@@ -20,6 +20,9 @@ public interface ViewListener {
      */
     void cutOff(boolean value);
 
+    /** This server's data must not be served, not even read-only, for this reason; null once it may be again. */
+    default void refusing(String cause) {}
+
     /** This process has lost track of its requests, or will not serve soon: no client may stay. */
     void excluded();
 }
