@@ -13,7 +13,7 @@ import org.lockstep.fsync.FsyncPolicy;
  * @param heartbeatNanos how often a member raises its heartbeat
  * @param failureTimeoutNanos without heartbeat for so long a member is suspected
  * @param slowTimeoutNanos who holds back stability for so long is voted out
- * @param restartGraceNanos when every disk may have lost its tail: how long to wait for the others of the last view
+ * @param restartGraceNanos how long a restart of all waits for servers that may have newer data
  * @param flushIntervalNanos lazy policies: how far the medium may be behind
  * @param patienceNanos how long a rival waits for a coordinator that seems to be stuck, and for each one that comes before it; more
  *     than {@link #resendNanos}, a coordinator's interval between signs of life: less is safe, but rivals then interrupt each
