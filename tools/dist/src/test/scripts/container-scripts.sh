@@ -36,7 +36,7 @@ entry_point() {
     new_container
     ZOO_MY_ID=7 expect '' /docker-entrypoint.sh
     expect $'7\ntickTime=2000' grep -hE '^7|tickTime' /data/myid /conf/zoo.cfg
-    expect 'zookeeper 600' stat -c '%U %a' /conf/zoo.cfg
+    expect '1000 600' stat -c '%u %a' /conf/zoo.cfg
     expect 'goes on' bash -c '. /docker-entrypoint.sh; echo "goes on$UNSET"'
     # Files that exist are kept.
     ZOO_MY_ID=8 ZOO_TICK_TIME=1 expect $'7\ntickTime=2000' /docker-entrypoint.sh grep -hE '^7|tickTime' /data/myid /conf/zoo.cfg
