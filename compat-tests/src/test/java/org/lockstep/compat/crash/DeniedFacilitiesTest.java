@@ -46,6 +46,7 @@ class DeniedFacilitiesTest {
     @BeforeEach
     void configure(@TempDir Path scratch) {
         options = new ServerOptions(scratch)
+                .set("eventReplay", "true") // only that needs ioctl
                 .set("checkpointBytes", "1m")
                 .set("metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
                 .set("metricsProvider.httpHost", ServerProcess.HOST)

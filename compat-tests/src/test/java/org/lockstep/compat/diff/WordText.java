@@ -17,9 +17,10 @@ final class WordText {
      * gone.
      */
     static Set<String> normalise(String word, String answer, Names names) {
-        String text = answer;
+        // Lockstep replaces these characters on purpose.
+        String text = answer.replaceAll("[\\p{Cc}\\p{Cf}&&[^\\t\\n]]", "?");
         if (word.equals("dump")) {
-            text = answer.substring(answer.indexOf("ephemeral nodes dump:"), answer.indexOf("Connections dump:"));
+            text = text.substring(text.indexOf("ephemeral nodes dump:"), text.indexOf("Connections dump:"));
         }
         Set<String> lines = new TreeSet<>();
         String heading = "";
