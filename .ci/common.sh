@@ -201,12 +201,12 @@ run_tests() {
     mkdir -p target
     with_costs "$label" "$@" >"$log" 2>&1
     code=$?
-    grep -E 'Tests run:.*Failures|^\[INFO\] (BUILD|Total time)|SUCCESS \[|FAILURE \[|SKIPPED$' "$log" | sed 's/^\[[A-Z]*\] //'
+    grep -aE 'Tests run:.*Failures|^\[INFO\] (BUILD|Total time)|SUCCESS \[|FAILURE \[|SKIPPED$' "$log" | sed 's/^\[[A-Z]*\] //'
     read -r tests failed skipped < <(awk '/Tests run:.*Skipped: [0-9]+$/ { tests += $4; failed += $6 + $8; skipped += $10 }
         END { print tests + 0, failed + 0, skipped + 0 }' "$log")
     printf '== %s: %d tests, %d failed, %d skipped, %d s\n' "$label" "$tests" "$failed" "$skipped" $((SECONDS - began))
     if ((code != 0 || failed > 0)); then
-        grep -E '^\[ERROR\]' "$log" | head -n 60 | report
+        grep -aE '^\[ERROR\]' "$log" | head -n 60 | report
         # Maven marks only the first line of a failure's message. The last output of a failed process is in the others.
         sed -nE '/^\[ERROR\] (Failures|Errors):/,/^\[ERROR\] Tests run:/{/^\[/!s/^/[ERROR]     /p}' "$log" \
             | cut -c 1-400 | head -n 40 | report
