@@ -348,7 +348,7 @@ public final class Frontend implements ViewListener {
     }
 
     @Override
-    public void refusing(String cause) {
+    public void refusing(@Nullable String cause) {
         service.setRefusal(cause);
         if (cause != null) {
             closeSessions(true);

@@ -86,7 +86,10 @@ final class SessionService {
 
     boolean isReadOnly() {
         int delayMillis = Math.max(READ_ONLY_AFTER_MILLIS_MIN, options.get().tickTimeMillis());
-        return options.get().readOnlyMode() && refusal == null && !isServing() && clock.nowMillis() - unservedSinceMillis >= delayMillis;
+        return options.get().readOnlyMode()
+                && refusal == null
+                && !isServing()
+                && clock.nowMillis() - unservedSinceMillis >= delayMillis;
     }
 
     /** Why this server's data must not be served, not even read-only; null if it may. */

@@ -1,5 +1,7 @@
 package org.lockstep.replica.view;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * What those who serve clients must hear of the ensemble. On the main event loop, in the order in which it happened, and between
  * deliveries: the state stands exactly where the event finds it in the order.
@@ -21,7 +23,7 @@ public interface ViewListener {
     void cutOff(boolean value);
 
     /** This server's data must not be served, not even read-only, for this reason; null once it may be again. */
-    default void refusing(String cause) {}
+    default void refusing(@Nullable String cause) {}
 
     /** This process has lost track of its requests, or will not serve soon: no client may stay. */
     void excluded();
