@@ -286,8 +286,8 @@ final class ServerMembership {
     /** Keeps a server without data from starting a new tree. One that has no ensemble to join is refused. */
     void forbidFounding() {
         String problem = "dataDir " + config.dataDir() + " holds no data, and db.autocreate=false";
-        String remedy = "If the data is on a volume, mount it. To start with an empty tree, run zkServer-initialize.sh"
-                + " --force, or create the file " + config.dataDir().resolve("initialize");
+        String remedy = "If the data is on a volume, mount it. To start with an empty tree, create the file "
+                + config.dataDir().resolve("initialize");
         if (alone) {
             throw StartRefusedException.foreign(problem + ". " + remedy);
         }
