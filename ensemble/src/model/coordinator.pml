@@ -231,7 +231,7 @@ inline restart(m, b) {
             stuck = damaged == 0 && SIZE(s) <= SIZE(lived[V]) - FLUSHES_NEEDED(V);
             assert(stuck == 0); /* with no disk damaged, any majority of the voters can go on */
             if
-            :: COVERS_ALL(V, s, SPARE) || (s & closed) != 0 /* a log that was closed cleanly needs none to spare */
+            :: COVERS_ALL(V, s, SPARE)
             :: else -> s = 0
             fi
 #else

@@ -133,14 +133,6 @@ inline crash(m) {
     fi
 }
 
-#ifdef STOPS
-/* An orderly stop fsyncs the log, so that a power loss takes nothing, and records where it ends. */
-inline stop(m) {
-    closed = closed | BIT(m);
-    crash(m)
-}
-#endif
-
 /* The last slot of k in the log of m is gone: what m can vouch for ends at the one before. */
 inline shorten(m, k) {
     do
@@ -163,9 +155,6 @@ inline forget(m, sender) {
 #if DAMAGE
 inline tear(m, sender) {
     shorten(m, sender);
-#if defined(STOPS) && !defined(BUG_MARK_OF_SHORTER_LOG_BELIEVED)
-    closed = closed & (ALL - BIT(m));
-#endif
     damaged = BIT(m)
 }
 

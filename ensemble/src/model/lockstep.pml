@@ -45,8 +45,6 @@
 #define SPARE 0
 #endif
 
-/* STOPS: members may also stop in an orderly way. Needs FLUSHED_LATER, and one view. */
-
 #define BIT(m) (1 << (m))
 #define IN(m, mask) (((mask) >> (m)) & 1)
 #define SIZE(mask) (IN(0, mask) + IN(1, mask) + IN(2, mask) + IN(3, mask) + IN(4, mask))
@@ -88,11 +86,6 @@ byte staged[VIEWS * VOTERS];        /* values (by the ballot that made them) who
 byte forgot;                        /* disks that lost some of what was secured, with the power */
 #else
 #define forgot 0
-#endif
-#ifdef STOPS
-byte closed;                        /* disks with the mark of an orderly stop, whose log still reaches that mark */
-#else
-#define closed 0
 #endif
 #if DAMAGE
 byte damaged;                       /* the disk that lost something that was on its medium */
@@ -208,16 +201,10 @@ hidden byte goal;
     || flushed[ROW(V, m, 2)] < row[ROW(V, m, 2)])
 /* Before a disk reports, everything on it is flushed: it can forget nothing afterwards. */
 #define MAY_FORGET(m, k) (MAY(m) && !IN(m, live) && installed[m] == V && promised[VM(V, m)] == 0 \
-    && !IN(m, closed) && logged[CELL(m, k)] > flushed[ROW(V, m, k)])
+    && logged[CELL(m, k)] > flushed[ROW(V, m, k)])
 #endif
 #if DAMAGE
 #define MAY_BREAK(m) (MAY(m) && !IN(m, live) && installed[m] == V && promised[VM(V, m)] == 0 && damaged == 0)
-#endif
-
-#ifdef BUG_LATER_PROCESS_MARKS_LOG
-#define MAY_STOP(m) (installed[m] == V && !IN(m, closed))
-#else
-#define MAY_STOP(m) (IN(m, live) && MAY_CRASH(m))
 #endif
 
 proctype Member(byte m) {
@@ -243,9 +230,6 @@ end:
     :: d_step { MAY_FORGET(m, 0) -> forget(m, 0); skip }
     :: d_step { MAY_FORGET(m, 1) -> forget(m, 1); skip }
     :: d_step { MAY_FORGET(m, 2) -> forget(m, 2); skip }
-#endif
-#ifdef STOPS
-    :: d_step { MAY(m) && MAY_STOP(m) -> stop(m); skip }
 #endif
 #if DAMAGE == SEEN
     :: d_step { MAY_BREAK(m) -> breakLog(m); skip }

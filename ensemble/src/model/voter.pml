@@ -26,9 +26,6 @@
 #define HAS_ALL(m) (promised[VM(v, m)] != 0 && HAS(m, 0) && HAS(m, 1) && HAS(m, 2))
 #define GOAL (WAS_DELIVERED(0) && WAS_DELIVERED(1) && WAS_DELIVERED(2) && !HAS_ALL(0) && !HAS_ALL(1) && !HAS_ALL(2))
 #endif
-#ifdef GOAL_ONE_CLOSED_LOG /* a restart from a single disk of the view, although it wants one to spare */
-#define GOAL (delivered[v] > 0 && closed == 1 && live == 0 && promised[VM(v, 1)] == 0)
-#endif
 #ifdef GOAL_CUT
 #define ABOVE_TRIM(m) (IN(m, live) && logged[CELL(m, m)] > trim[VBM(v, b, m)])
 #define GOAL (delivered[v] > 0 && (ABOVE_TRIM(0) || ABOVE_TRIM(1)))
