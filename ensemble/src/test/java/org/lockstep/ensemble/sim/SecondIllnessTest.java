@@ -106,7 +106,7 @@ class SecondIllnessTest {
     /** Neither is worse than the other, and the view cannot do without both until the standby has returned. */
     @Test
     void aRelapsedVoterThatHasRecoveredRelievesTwoLossyMembers() {
-        LongStream.range(4, 4 + SEEDS) // some seeds, such as 3, get no relief within the 50 s
+        LongStream.rangeClosed(1, SEEDS)
                 .parallel()
                 .forEach(seed -> assertDoesNotThrow(() -> losePacketsAfterARelapse(seed), "seed " + seed));
     }

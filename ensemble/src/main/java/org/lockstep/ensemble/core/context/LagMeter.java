@@ -55,7 +55,10 @@ public final class LagMeter {
      */
     private static final double HARM_FADE_NANOS = 30_000 * MILLI;
 
-    /** This much harm means that commits are held up for 1 % of the time. */
+    /**
+     * This much harm means that commits are held up for 1 % of the time. A member then counts as slow until it has
+     * half of it. Losses come at random, and each dip of any member would restart a relapsed voter's wait.
+     */
     private static final double SLOW_HARM_NANOS = HARM_FADE_NANOS / 100;
 
     /** A young garbage collection or a large write may take this long, so such delays matter only if they are many. */
@@ -78,6 +81,7 @@ public final class LagMeter {
         final RecentValues hiccups = new RecentValues(HICCUP_PERIODS, HICCUP_PERIOD_NANOS, 0, 0, Math::max);
         long harm;
         long harmlessAt;
+        boolean isSlow;
         long messages;
         long unheard;
         long silence;
@@ -101,6 +105,7 @@ public final class LagMeter {
 
         void advance(long clock, long step) {
             harm = (long) (harm / (1 + step / HARM_FADE_NANOS));
+            isSlow = harm > (isSlow ? SLOW_HARM_NANOS / 2 : SLOW_HARM_NANOS);
             harmlessAt = harm < NOTICEABLE_NANOS ? clock : harmlessAt;
             delays.advance(clock);
             hiccups.advance(clock);
@@ -265,10 +270,18 @@ public final class LagMeter {
         return tickedAt - server(serverId).harmlessAt;
     }
 
-    /** Whether commits are often held up even without that server. */
-    boolean isSlowWithout(int serverId, ViewRecord view) {
-        return ofRemaining(serverId, view, server -> server.harm) > SLOW_HARM_NANOS
-                || ofRemaining(serverId, view, server -> server.usualDelay() - server.distance()) >= NOTICEABLE_NANOS;
+    /**
+     * Whether commits are often held up in this view. Any member counts, even one that the view could do without: two
+     * lossy members each see all others as equally bad, so neither is demoted until a standby has returned.
+     */
+    boolean isSlow(ViewRecord view) {
+        for (MemberId member : view.members()) {
+            Server server = server(member.serverId());
+            if (server.isSlow || server.usualDelay() - server.distance() >= NOTICEABLE_NANOS) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Records what has been measured of this server, and of the members that would remain without it. */

@@ -173,7 +173,7 @@ public final class Penalties {
         }
         Penalty penalty = of(serverId);
         boolean isRecent = context.now - penalty.struckAt < timeouts(RELAPSE_TIMEOUTS_MAX);
-        int factor = isRecent && !context.lagMeter.isSlowWithout(serverId, view) ? RELAPSE_FACTOR : 1;
+        int factor = isRecent && !context.lagMeter.isSlow(view) ? RELAPSE_FACTOR : 1;
         return context.now - penalty.unwellAt < factor * nanosOf(serverId);
     }
 
