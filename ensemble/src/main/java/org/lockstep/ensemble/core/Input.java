@@ -22,10 +22,10 @@ public sealed interface Input {
     /**
      * Before the first tick: what the previous incarnation in this process has passed on.
      *
-     * @param aloneNanos how long it has waited for a full-cluster restart
+     * @param waitedNanos how much of a restart's grace period has passed
      * @param strikes how often it has left the view recently
      */
-    record CarryOver(long aloneNanos, int strikes) implements Input {
+    record CarryOver(long waitedNanos, int strikes) implements Input {
         public static final CarryOver NONE = new CarryOver(0, 0);
     }
 

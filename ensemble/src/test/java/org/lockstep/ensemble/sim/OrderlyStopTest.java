@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.member.EnsembleMember;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
@@ -42,20 +41,33 @@ class OrderlyStopTest {
                 .forEach(seed -> assertDoesNotThrow(() -> run(scenario, seed, PlantedBug.NONE), "seed " + seed));
     }
 
+    /** How the copies of servers 1 and 2 were taken. */
+    enum Copies {
+        HOT,
+        HOT_BESIDE_STANDBY,
+        COLD
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void oldCopiesWaitForTheServerWithNewerWrites(boolean cold) {
-        LongStream.rangeClosed(1, SEEDS).forEach(seed -> restoreMajority(seed, cold));
+    @EnumSource
+    void oldCopiesWaitForTheServerWithNewerWrites(Copies copies) {
+        LongStream.rangeClosed(1, SEEDS).forEach(seed -> restoreMajority(seed, copies));
     }
 
     @Tag("planted")
     @ParameterizedTest
-    @CsvSource({"CLOSED_LOG_ENDS_GRACE, true", "MEMBER_NOT_AWAITED, false"})
-    void theSimulatorFindsARestartThatDoesNotWait(PlantedBug bug, boolean cold) {
-        PlantedCore.with(bug).assertFinds("writes from before .* are lost", SEEDS, seed -> restoreMajority(seed, cold));
+    @CsvSource({
+        "CLOSED_LOG_ENDS_GRACE, COLD",
+        "STANDBY_NOT_AWAITED, HOT_BESIDE_STANDBY",
+        "MEMBER_NOT_AWAITED, HOT",
+        "GRACE_RUNS_WITHOUT_MAJORITY, HOT"
+    })
+    void theSimulatorFindsARestartThatDoesNotWait(PlantedBug bug, Copies copies) {
+        PlantedCore.with(bug)
+                .assertFinds("writes from before .* are lost", SEEDS, seed -> restoreMajority(seed, copies));
     }
 
-    /** A coordinator of an older release does so. Only then can a false mark lose a write within the grace period. */
+    /** A coordinator of 0.9.0 does so. Only then can a false mark lose a write within the grace period. */
     @Tag("planted")
     @Test
     void noWriteIsLostIfAClosedLogEndsTheGracePeriod() {
@@ -106,13 +118,15 @@ class OrderlyStopTest {
         outage.requireWrites(10 * SECOND, SECOND);
     }
 
-    /** Servers 1 and 2 get copies back, and server 3 comes 4 s later. Cold copies are from a view without it. */
-    private static void restoreMajority(long seed, boolean cold) {
+    /** Servers 1 and 2 get copies back, and start 0, 8 or 16 s apart. Server 3 comes 4 s after the second. */
+    private static void restoreMajority(long seed, Copies copies) {
         ScriptedRun run = new ScriptedRun(seed, 3, 0, FsyncPolicy.DURABLE, PlantedBug.NONE);
         run.simulation.settings().setRestartGrace(10 * SECOND);
-        if (cold) {
+        if (copies != Copies.HOT) {
             run.node(3).stop();
             run.awaitView(1, 2);
+        }
+        if (copies == Copies.COLD) {
             run.node(2).stop();
             run.node(1).stop();
         }
@@ -124,7 +138,9 @@ class OrderlyStopTest {
         run.simulation.allowBranches(run.simulation.checker().acknowledged());
         run.node(1).restoreDisk(first);
         run.node(2).restoreDisk(second);
-        run.start(1, 2);
+        run.start(1);
+        run.runMillis(seed % 3 * 8000);
+        run.start(2);
         run.runMillis(4000);
         run.awaitRecovery();
     }

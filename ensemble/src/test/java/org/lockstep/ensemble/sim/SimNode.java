@@ -189,7 +189,7 @@ final class SimNode {
         simulation.trace(serverId, "starts", self.incarnation());
         simulation.network().started(serverId);
         clock = readClock();
-        startedAt = clock - carried.aloneNanos();
+        startedAt = clock - carried.waitedNanos();
         carried = CarryOver.NONE;
         tickAt = Long.MAX_VALUE;
         hasTicked = false;

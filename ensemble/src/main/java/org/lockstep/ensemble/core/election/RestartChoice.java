@@ -39,10 +39,13 @@ final class RestartChoice {
         reports = new RestartReports(previous, candidates);
     }
 
-    /** @param awaitsPromise whether a running voter has not promised yet */
-    Outcome choose(boolean awaitsPromise, boolean graceIsOver) {
+    Outcome choose(boolean graceIsOver) {
+        // Logs that look whole may have lost their ends, or be old copies. Only a missing disk can show that, and it
+        // need not be a member's: a standby follows the log, and may have joined a view that the copies do not know.
+        boolean awaitsDisks =
+                !graceIsOver && (!allMembersReported() || !missingIds().isEmpty());
         if (reports.coverAll()) {
-            if (!graceIsOver && awaitsDisk()) {
+            if (awaitsDisks) {
                 return waitForGrace();
             }
             return awaitsOwnProgress()
@@ -53,20 +56,10 @@ final class RestartChoice {
         if (cut == null) {
             return withTooFewLogs();
         }
-        // A disk that has not reported may have the lost writes, so all are awaited during the grace period.
-        boolean mayForget = allMembersReported() && !awaitsPromise || graceIsOver;
         Trim end = Trim.upTo(cut.order(), previous.members().size());
         Base base =
                 new Base(ViewRecord.Origin.RESTART_CUT, cut.source(), previous.viewId(), end, Lineage.Loss.UNSYNCED);
-        return mayForget ? new Restart(base, !cut.fromCopy()) : waitForGrace();
-    }
-
-    /**
-     * Logs that look whole may have lost their ends, or be old copies, and only a missing disk can show that. A server
-     * leaves the view when it stops, so after an orderly stop the voters outside the view are awaited too.
-     */
-    private boolean awaitsDisk() {
-        return !allMembersReported() || reports.hasClosedLog() && !missingIds().isEmpty();
+        return awaitsDisks ? waitForGrace() : new Restart(base, !cut.fromCopy());
     }
 
     private Wait waitForGrace() {

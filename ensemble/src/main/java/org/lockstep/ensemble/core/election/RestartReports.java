@@ -76,11 +76,6 @@ record RestartReports(ViewRecord last, List<Candidate> candidates) {
                 || flushed > members - Math.min(members, last.majority());
     }
 
-    /** Whether a member has ended with an orderly stop. */
-    boolean hasClosedLog() {
-        return sources().stream().anyMatch(source -> source.progress().closedCleanly());
-    }
-
     /**
      * Where the view ends if the disks {@link #coverAll}: at the furthest that any of them has of each sender. No
      * single disk is trusted, because it may have lied about an fsync, and a damaged record looks like a torn one. More

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,21 +44,21 @@ public final class ViewChoice {
     private final ViewRecord previous;
     private final ActiveView active;
     private final Suspicion suspicion;
-    private final long restartSince;
+    private final BooleanSupplier graceIsOver;
     private Supplier<String> obstacle = () -> "no voter has promised";
     private int firstPromises;
 
     /**
      * @param active the live view when a live member coordinates, else null
      * @param suspicion of that view, else null
-     * @param restartSince since when this process, outside, has waited for others of the last view
+     * @param graceIsOver whether a restart has waited long enough for the missing voters
      */
-    public ViewChoice(Context context, ViewRecord previous, ActiveView active, Suspicion suspicion, long restartSince) {
+    public ViewChoice(Context context, ViewRecord previous, ActiveView active, Suspicion suspicion, BooleanSupplier graceIsOver) {
         this.context = context;
         this.previous = previous;
         this.active = active;
         this.suspicion = suspicion;
-        this.restartSince = restartSince;
+        this.graceIsOver = graceIsOver;
     }
 
     /** A promise and the process that gave it. */
@@ -131,11 +132,11 @@ public final class ViewChoice {
         if (accepted != null) {
             return !accepted.equals(value);
         }
-        return !(chooseRestart(votes, false, true) instanceof RestartChoice.Restart restart && restart.base().endsLike(value));
+        return !(chooseRestart(votes, true) instanceof RestartChoice.Restart restart && restart.base().endsLike(value));
     }
 
-    private RestartChoice.Outcome chooseRestart(List<Vote> votes, boolean awaitsPromise, boolean graceIsOver) {
-        return new RestartChoice(context, previous, votes.stream().map(Vote::asCandidate).toList()).choose(awaitsPromise, graceIsOver);
+    private RestartChoice.Outcome chooseRestart(List<Vote> votes, boolean endsWait) {
+        return new RestartChoice(context, previous, votes.stream().map(Vote::asCandidate).toList()).choose(endsWait);
     }
 
     /** Whether the members that are expected to answer are a majority of the voters. A silent one is not always suspected. */
@@ -317,8 +318,7 @@ public final class ViewChoice {
         if (patient && awaitsPromise) {
             return waitForPromises(votes);
         }
-        boolean graceIsOver = context.now - restartSince > context.options.restartGraceNanos();
-        RestartChoice.Outcome outcome = chooseRestart(votes, awaitsPromise, graceIsOver);
+        RestartChoice.Outcome outcome = chooseRestart(votes, graceIsOver.getAsBoolean());
         return outcome instanceof RestartChoice.Restart restart ? restartFrom(restart.base(), restart.isHeld(), around)
                 : waitBecause(((RestartChoice.Wait) outcome).reason());
     }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.LogRange;
@@ -43,7 +44,8 @@ public final class Outside {
     private final Consumer<Slot> deliver = this::deliver;
     private final long beganAt;
     private long statusAt = Long.MIN_VALUE / 2;
-    private long aloneSince;
+    private long waitingSince;
+    private long earlierWaitNanos;
     private long attemptAt;
     private boolean gathering;
     /** Whether this process has served clients with its present state. It holds them while it is cut off. */
@@ -72,7 +74,7 @@ public final class Outside {
         wait = new LongWait(context);
         firstView = new FirstViewWait(context);
         beganAt = context.now;
-        aloneSince = context.running.now();
+        waitingSince = context.running.now();
         attemptAt = context.running.now();
     }
 
@@ -93,14 +95,15 @@ public final class Outside {
         return follower.stream();
     }
 
-    /** For how long no live member has been heard. */
-    public long aloneNanos() {
-        return context.running.now() - aloneSince;
+    /** For how long a majority of the voters has been present without a live member. */
+    public long waitedNanos() {
+        return context.running.now() - waitingSince;
     }
 
-    /** The previous incarnation had heard no live member for this long. */
+    /** The previous incarnation had waited for this long. */
     public void addEarlierWait(long nanos) {
-        aloneSince -= nanos;
+        earlierWaitNanos = nanos;
+        waitingSince -= nanos;
     }
 
     private boolean serves() {
@@ -190,10 +193,20 @@ public final class Outside {
             return Wish.NOTHING;
         }
         if (follower.feederId() != Peers.NOBODY || hasLiveMember(decided)) {
-            aloneSince = context.running.now();
+            earlierWaitNanos = 0;
+            waitingSince = context.running.now();
             return Wish.NOTHING;
         }
+        if (!hasMajorityOfDisks(decided)) {
+            boolean hasJustBegun = context.now - beganAt < context.options.failureTimeoutNanos(); // and has heard nobody yet
+            waitingSince = context.running.now() - (hasJustBegun ? earlierWaitNanos : 0);
+        }
         return mayCoordinate(decidedViewId, status.blank()) ? Wish.COORDINATE : Wish.NOTHING;
+    }
+
+    private boolean hasMajorityOfDisks(ViewRecord decided) {
+        return decided != null && Stream.concat(context.peers.outsiders().stream(), Stream.of(context.self))
+                .filter(decided::mayVote).count() >= decided.majority();
     }
 
     /** A wish that has ended is left out, or the members would grant it as soon as they have admitted this server. */

@@ -99,7 +99,7 @@ final class InView implements RoleHandler {
         }
         lifecycle.checkMajority();
         if (lifecycle.mayCoordinate() && succession.isDue()) {
-            lifecycle.coordinate(suspicion, context.now);
+            lifecycle.coordinate(suspicion, () -> false);
         }
     }
 

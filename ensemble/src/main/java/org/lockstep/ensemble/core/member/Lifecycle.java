@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.core.member;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.lockstep.ensemble.core.AppliedSlots;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Input.CarryOver;
@@ -112,12 +113,12 @@ final class Lifecycle {
     }
 
     void inherit(CarryOver carried) {
-        earlierWaitNanos = carried.aloneNanos();
+        earlierWaitNanos = carried.waitedNanos();
         context.penalties.inherit(carried.strikes());
     }
 
     CarryOver carryOver() {
-        return new CarryOver(outside == null ? 0 : outside.aloneNanos(), context.penalties.strikesOf(context.self.serverId()));
+        return new CarryOver(outside == null ? 0 : outside.waitedNanos(), context.penalties.strikesOf(context.self.serverId()));
     }
 
     Role role() {
@@ -212,8 +213,8 @@ final class Lifecycle {
     }
 
     /** Begins an election. The parameters are those of {@link ViewChoice}. */
-    void coordinate(Suspicion suspicion, long restartSince) {
-        election.coordinate(decided, new ViewChoice(context, decided, active, suspicion, restartSince));
+    void coordinate(Suspicion suspicion, BooleanSupplier graceIsOver) {
+        election.coordinate(decided, new ViewChoice(context, decided, active, suspicion, graceIsOver));
     }
 
     /** Whether this process has nothing of any ensemble. */

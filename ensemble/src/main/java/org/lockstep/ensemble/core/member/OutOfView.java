@@ -45,7 +45,7 @@ final class OutOfView implements RoleHandler {
         }
         if (wish == Outside.Wish.COORDINATE && lifecycle.mayCoordinate()) {
             outside.backOff();
-            lifecycle.coordinate(null, context.now - outside.aloneNanos());
+            lifecycle.coordinate(null, () -> outside.waitedNanos() > context.options.restartGraceNanos());
         }
     }
 

@@ -44,7 +44,7 @@ class LateAnswersTest {
         List<ViewChoice.Vote> votes = List.of(
                 new ViewChoice.Vote(older.members().get(0), new Message.Promise(2, ballot, null, new Ballot(4, 1, 1), older)),
                 new ViewChoice.Vote(older.members().get(1), new Message.Promise(2, ballot, null, new Ballot(5, 2, 1), newer)));
-        ViewChoice choice = new ViewChoice(context, view(1, 3), null, null, 0);
+        ViewChoice choice = new ViewChoice(context, view(1, 3), null, null, () -> false);
 
         assertEquals(newer, choice.choose(votes, 0, 0).value());
         assertEquals(newer, choice.choose(List.of(votes.get(1), votes.get(0)), 0, 0).value());

@@ -66,7 +66,7 @@ public enum PlantedBug {
             edit("steady/ActiveView", "own.endView(sequencer.pending(me))", "own.endView(all)")),
     COUNTS_OWN_BEFORE_LOG(edit("steady/ActiveView", "claim = index;", "claim = index; table.raiseSecured(me, me, index);")),
     LONGEST_INSTEAD_OF_INTACT(edit("election/RestartReports", "source.report().kept() == Kept.ALL", "true")),
-    FORGETS_TAIL_WITHOUT_WAITING(edit("election/RestartChoice", "allMembersReported() && !awaitsPromise || graceIsOver", "true")),
+    FORGETS_TAIL_WITHOUT_WAITING(edit("election/RestartChoice", "awaitsDisks ? waitForGrace() : new Restart(", "new Restart(")),
     /** In a restart of all the first disk that has a base is taken for the truth. */
     FIRST_DISK_BELIEVED(
             edit("election/RestartReports", "Trim furthest() {",
@@ -172,9 +172,15 @@ public enum PlantedBug {
     /** Without histories, a standby joins a restart that lacks what it has applied. */
     STANDBY_JOINS_SHORTER_RESTART(edit("election/Joining", "|| disk.livedBefore(value);", "|| true;")),
     /** A restart goes ahead at once if a log was closed in an orderly stop, although that log may be an old copy. */
-    CLOSED_LOG_ENDS_GRACE(edit("election/RestartChoice", "&& awaitsDisk()", "&& awaitsDisk() && !reports.hasClosedLog()")),
+    CLOSED_LOG_ENDS_GRACE(edit("election/RestartChoice", "if (awaitsDisks)", """
+            if (awaitsDisks && reports.candidates().stream().noneMatch(voter ->
+            voter.progress().closedCleanly() && RestartReports.isSource(previous, voter.member(), voter.report())))""")),
     /** A restart does not wait for a member if the other logs claim to have everything. */
-    MEMBER_NOT_AWAITED(edit("election/RestartChoice", "return !allMembersReported() ||", "return")),
+    MEMBER_NOT_AWAITED(edit("election/RestartChoice", "if (awaitsDisks)", "if (false)")),
+    /** A restart waits only for the members of the last view that it knows. */
+    STANDBY_NOT_AWAITED(edit("election/RestartChoice", "|| !missingIds().isEmpty())", ")")),
+    /** The grace period begins with the coordinator's start. */
+    GRACE_RUNS_WITHOUT_MAJORITY(edit("following/Outside", "if (!hasMajorityOfDisks(decided))", "if (false)")),
     /** The mark of an orderly stop is believed although the log ends before it. */
     MARK_OF_SHORTER_LOG_BELIEVED(
             edit("Recovered", "last.reaches(mark)", "true"),
