@@ -2,6 +2,7 @@ package org.lockstep.frontend;
 
 import com.codahale.metrics.MetricRegistry;
 import io.netty.channel.EventLoop;
+import java.util.SplittableRandom;
 import org.lockstep.frontend.config.AuthRules;
 import org.lockstep.frontend.config.ClientLimits;
 import org.lockstep.frontend.config.FrontendOptions;
@@ -34,8 +35,8 @@ public final class SimFrontends {
             boolean tight, Budgets budgets) {
         ClientLimits limits = ClientLimits.of(64, 1000, budgets.watchBytes(), 4 * BYTES_MAX).withEventReplay(true, false);
         FrontendOptions options = new FrontendOptions(serverId, TICK_MILLIS, TIMEOUT_MILLIS_MIN, TIMEOUT_MILLIS_MAX, 0, 0,
-                HANDSHAKE_MILLIS, true, "SHA1", null, false, limits, AuthRules.NONE, 0, SLOW_REQUEST_MILLIS, SessionPasswords.ZOOKEEPERS,
-                ThrottleConfig.OFF, SYNC_LIMIT_MILLIS);
+                HANDSHAKE_MILLIS, true, "SHA1", null, false, limits, AuthRules.NONE, 0, SLOW_REQUEST_MILLIS,
+                SessionPasswords.ZOOKEEPERS.drawingFrom(new SplittableRandom(clocks.nanoTime())), ThrottleConfig.OFF, SYNC_LIMIT_MILLIS);
         return new Frontend(loop, order, options, lostWrites, new MetricRegistry(),
                 new FrontendClock(clocks::nanoTime, clocks::timeMillis), budgets.outputBytes(), tight ? 1 : BYTES_MAX);
     }
@@ -43,10 +44,5 @@ public final class SimFrontends {
     /** When {@code frontend} believes that its last request has come. */
     public static long burstNanos(Frontend frontend) {
         return frontend.clock().nanos();
-    }
-
-    /** What the client of that session was given. */
-    public static byte[] passwordOf(long sessionId) {
-        return SessionPasswords.ZOOKEEPERS.of(sessionId);
     }
 }

@@ -1,5 +1,6 @@
 package org.lockstep.compat.clients;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -18,11 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerProcess;
 
-/**
- * An ensemble gets a secret for its session passwords while it serves, as docs/reference/security.md has it: no session is lost, none
- * can be stolen.
- */
+/** Nobody can take a session over with a computed password, and no session is lost on the way there. */
 @Tag("slow")
+@SuppressWarnings("try")
 class SessionSecretTest {
     private static final int TIMEOUT_MILLIS = 120_000;
     @TempDir
@@ -42,10 +41,46 @@ class SessionSecretTest {
     }
 
     @Test
-    void noSessionIsLostOnTheWayAndNoneCanBeTakenOverAtTheEnd() throws Exception {
+    void newSessionsAreProtectedAndOlderOnesKeepTheirPasswords() throws Exception {
+        EnsembleProcesses made = new EnsembleProcesses(3, directory, each -> {
+            InProcessServer.embed(each).patient().set("maxSessionTimeout", "" + TIMEOUT_MILLIS).set("featureLevel", "8");
+        });
+        try (EnsembleProcesses ensemble = made.start();
+                AcknowledgedWrites writes = new AcknowledgedWrites(ensemble.connectString());
+                ZooKeeper older = JavaClients.connect(ensemble.connectString(), TIMEOUT_MILLIS)) {
+            writes.acrossRestarts(ensemble, Map.of("featureLevel", "9"), 0, 1, 2);
+            for (int i = 0; i < 3; i++) {
+                ServerProcess server = ensemble.server(i);
+                Await.until("the new level", () -> "9".equals(server.mntr().get("zk_feature_level")));
+            }
+            try (ZooKeeper newer = JavaClients.connect(ensemble.connectString(), TIMEOUT_MILLIS)) {
+                writes.acrossRestarts(ensemble, Map.of(), 0, 1, 2);
+                for (int i = 0; i < 3; i++) {
+                    assertEquals(0, timeoutGranted(ensemble.server(i), newer.getSessionId(), guess(newer.getSessionId())));
+                }
+                assertArrayEquals(guess(older.getSessionId()), older.getSessionPasswd());
+                for (ZooKeeper client : List.of(older, newer)) {
+                    assertNotEquals(0, timeoutGranted(ensemble.server(1), client.getSessionId(), client.getSessionPasswd()));
+                }
+            }
+        }
+    }
+
+    @Test
+    void aNewServerProtectsItsFirstSession() throws Exception {
+        try (EnsembleProcesses ensemble = new EnsembleProcesses(1, directory, InProcessServer::embed).start();
+                ZooKeeper owner = JavaClients.connect(ensemble.connectString(), TIMEOUT_MILLIS)) {
+            assertEquals(0, timeoutGranted(ensemble.server(0), owner.getSessionId(), guess(owner.getSessionId())));
+            owner.create("/lock", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        }
+    }
+
+    @Tag("release")
+    @Test
+    void aSecretFileProtectsSessionsBelowLevel9() throws Exception {
         Path secret = Files.writeString(directory.resolve("secret"), "x7Vd0p3m9sLq2aTz\n");
         EnsembleProcesses made = new EnsembleProcesses(3, directory, each -> {
-            InProcessServer.embed(each).patient()
+            InProcessServer.embed(each).patient().set("featureLevel", "8")
                     .set("maxSessionTimeout", "" + TIMEOUT_MILLIS);
         });
         try (EnsembleProcesses ensemble = made.start();

@@ -21,6 +21,7 @@ import org.lockstep.state.membership.MembershipChange;
 import org.lockstep.state.migration.MigrationRequest;
 import org.lockstep.state.migration.RestoredStat;
 import org.lockstep.state.requests.Reply;
+import org.lockstep.state.sessions.PasswordHash;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.Id;
@@ -142,6 +143,16 @@ public final class FixedLog {
         log.apply("sessions silent", OpCode.SESSIONS_SILENT, out -> {
             out.writeLong(7).writeInt(1);
             out.writeLong(FIRST_SESSION).writeInt(0).writeInt(2500);
+        });
+        return FIRST_SESSION;
+    }
+
+    /** Creates a session with a random password, and returns its id. */
+    static long applyLevel9(StateMachine machine, GoldenFile results, PasswordHash hash) throws MalformedRecordException {
+        machine.useOptions(9, StateOptions.DEFAULTS);
+        new FixedLog(machine, results).apply("create session", OpCode.CREATE_SESSION, out -> {
+            owner(out, 10_000);
+            hash.writeTo(out);
         });
         return FIRST_SESSION;
     }

@@ -128,7 +128,7 @@ public record Release(String commit, Path home) {
         server.launch();
         assertEquals(EXIT_DATA_DIRECTORY, server.awaitExit(ServerProcess.PATIENCE), server.logTail());
         assertTrue(
-                server.logTail().matches("(?s).*lockstep-([4-9]|10) was written by another version.*"),
+                server.logTail().matches("(?s).*lockstep-([4-9]|1[01]) was written by another version.*"),
                 server.logTail());
         assertEquals(before, contents(server.dataDir()));
     }

@@ -40,8 +40,6 @@ final class RunbookEnsemble implements AutoCloseable {
             sslQuorum=true
             admin.forceHttps=true
             admin.needClientAuth=true
-            sessionSecretFile=~/ca/session-secret
-            sessionSecretUse=required
             """;
 
     private final Path home;
@@ -87,7 +85,6 @@ final class RunbookEnsemble implements AutoCloseable {
             writeSecret(name + ".pem", key.getPrivateKeyPEM() + key.getCertificatePEM());
         }
         writeSecret("super.txt", "secret\n");
-        writeSecret("session-secret", "the session secret of a test\n");
     }
 
     private void writeSecret(String name, String text) throws IOException {

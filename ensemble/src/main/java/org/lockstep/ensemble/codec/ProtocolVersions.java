@@ -22,11 +22,12 @@ import org.lockstep.ensemble.core.ViewRecord;
  * Version 7 adds the views of feature level 6, and the standby reasons for a low disk and a relapse.
  * Version 8 adds the views of feature level 7. Version 9 adds those of level 8, the trims of their histories,
  * the last index of each sender in a promise, and the standby reason for a recovery.
+ * Version 10 adds the views of level 9.
  */
 @NullMarked
 public final class ProtocolVersions {
     public static final int OLDEST = 2;
-    public static final int NEWEST = 9;
+    public static final int NEWEST = 10;
 
     private static final int WITH_SETTINGS = 3;
     private static final int WITH_CLOCKS = 4;
@@ -36,11 +37,15 @@ public final class ProtocolVersions {
     private static final int WITH_SESSION_STEPS = 7;
     private static final int WITH_LARGE_QUOTAS = 8;
     private static final int WITH_APPLIED_SLOTS = 9;
+    private static final int WITH_RANDOM_PASSWORDS = 10;
 
     private ProtocolVersions() {}
 
     /** The oldest version in which a server can take part in an ensemble at this feature level. */
     public static int neededAt(int featureLevel) {
+        if (featureLevel >= SharedSettings.LEVEL_RANDOM_PASSWORDS) {
+            return WITH_RANDOM_PASSWORDS;
+        }
         if (featureLevel >= SharedSettings.LEVEL_APPLIED_SLOTS) {
             return WITH_APPLIED_SLOTS;
         }
@@ -70,6 +75,9 @@ public final class ProtocolVersions {
         ViewRecord view = newestView(message);
         if (view != null && neededAt(view.featureLevel()) > version) {
             return null;
+        }
+        if (version >= WITH_APPLIED_SLOTS) {
+            return message;
         }
         if (message instanceof Message.Status status
                 && status.lineage().histories().stream().anyMatch(history -> history.trim() != null)) {

@@ -52,8 +52,11 @@ public record SharedSettings(
     /** The first level at which checkpoints and histories record the last index of each sender. */
     public static final int LEVEL_APPLIED_SLOTS = 8;
 
+    /** The first level at which each new session gets a random password, and the state keeps its hash. */
+    public static final int LEVEL_RANDOM_PASSWORDS = 9;
+
     /** The highest level that this build supports. */
-    public static final int LEVEL_MAX = 8;
+    public static final int LEVEL_MAX = 9;
 
     public static final int DEFAULT_JOURNAL_BYTES = 8 << 20;
 

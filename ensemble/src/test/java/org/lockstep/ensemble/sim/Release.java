@@ -9,6 +9,7 @@ public record Release(String name, int level, int protocolVersion) {
      * LevelPlan} derives the seeds' shares from this list.
      */
     public static final List<Release> ALL = List.of(
+            new Release("0.10.0", 9, 10),
             new Release("0.9.0", 8, 9),
             new Release("0.8.0", 7, 8),
             new Release("0.7.0", 6, 7),

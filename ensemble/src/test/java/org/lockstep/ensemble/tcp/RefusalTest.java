@@ -186,14 +186,14 @@ class RefusalTest {
     @Test
     void anotherVersionOfTheProtocolIsAnsweredInWordsItKnows() throws IOException, MalformedMessageException {
         byte[] future = new Hello(Hello.Kind.ORDER, new MemberId(2, new UUID(2, 2), 1), 1, null, null, null).encode();
-        future[9] = 10;
+        future[9] = 11;
         ByteBuffer.wrap(future).putInt(future.length - 4, crc(future));
         Hello answer = exchange(future);
 
         assertEquals(Hello.Kind.REFUSED, answer.kind());
         assertEquals(Refusal.OTHER_VERSION, answer.refusal());
-        assertEquals("it speaks version 10 of the protocol, this server versions 2 to 9", answer.text());
-        log.await("it speaks version 10 of the protocol, this server versions 2 to 9");
+        assertEquals("it speaks version 11 of the protocol, this server versions 2 to 10", answer.text());
+        log.await("it speaks version 11 of the protocol, this server versions 2 to 10");
     }
 
     private static int crc(byte[] hello) {

@@ -17,6 +17,7 @@ import org.lockstep.state.acl.DigestAuth;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.migration.MigrationRequest;
 import org.lockstep.state.sessions.SessionOwner;
+import org.lockstep.state.StateOptions;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
@@ -175,6 +176,25 @@ class MovingSessionsTest {
             after.welcomed();
             assertEquals(before.sessionId, after.sessionId);
             assertEquals(ErrorCode.OK, after.exists("/a"));
+        }
+    }
+
+    @Test
+    void aServerThatIsBehindChecksThePasswordOfANewSession() throws Exception {
+        rig.everywhere(state -> state.useOptions(9, StateOptions.DEFAULTS));
+        two.lag(true);
+        try (RawClient owner = one.connect(); RawClient stranger = two.client()) {
+            stranger.sessionId = owner.sessionId;
+            stranger.password = SessionPasswords.ZOOKEEPERS.of(owner.sessionId);
+            stranger.hello(false);
+            rig.awaitOrdered(2);
+            two.lag(false);
+            assertEquals(0, stranger.welcomed().timeoutMillis);
+            assertEquals(ErrorCode.OK, owner.create("/a", EPHEMERAL));
+            try (RawClient moved = two.resume(owner).welcomed()) {
+                assertEquals(owner.sessionId, moved.sessionId);
+                assertArrayEquals(owner.password, moved.password);
+            }
         }
     }
 

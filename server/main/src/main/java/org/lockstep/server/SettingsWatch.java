@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.ServerSettings;
@@ -39,7 +38,6 @@ final class SettingsWatch {
     private final Replica replica;
     private final long startNanos;
     private final IntConsumer levelReached;
-    private final SessionSecretWatch sessionSecrets;
     private @Nullable SharedSettings logged;
     private List<String> differences = List.of();
     private int unchangedChecks;
@@ -56,7 +54,6 @@ final class SettingsWatch {
         this.replica = replica;
         this.startNanos = startNanos;
         this.levelReached = levelReached;
-        sessionSecrets = new SessionSecretWatch(config.get(), replica.configuration());
         configure();
         replica.configuration()
                 .announce(MAX_UNSYNCED_KEY, Integer.toString(config.get().maxUnsyncedMillis()));
@@ -93,7 +90,6 @@ final class SettingsWatch {
         SettingsStatus status = status(config.get(), replica);
         logChanges(status.inForce());
         logDifferences(status);
-        sessionSecrets.check(config.get(), status.sessionSecretProblems());
     }
 
     static SettingsStatus status(ServerConfig config, Replica replica) {
@@ -104,11 +100,7 @@ final class SettingsWatch {
                 serverIds,
                 replica.configuration()::announced,
                 maxUnsyncedMillis(config, replica),
-                replica.state().keeperExtensions().isBlocked(),
-                SessionSecretWatch.problems(
-                        Stream.concat(serverIds.stream(), Stream.of(config.serverId()))
-                                .toList(),
-                        replica.configuration()::announced));
+                replica.state().keeperExtensions().isBlocked());
     }
 
     private static int maxUnsyncedMillis(ServerConfig config, Replica replica) {

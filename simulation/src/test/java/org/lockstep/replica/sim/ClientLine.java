@@ -1,7 +1,6 @@
 package org.lockstep.replica.sim;
 
 import java.nio.ByteBuffer;
-import org.lockstep.frontend.SimFrontends;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
@@ -53,7 +52,7 @@ abstract class ClientLine {
     void sendHandshake(long lastZxid, int timeoutMillis, long sessionId) {
         JuteWriter hello = new JuteWriter().writeInt(0).writeLong(lastZxid);
         hello.writeInt(timeoutMillis).writeLong(sessionId);
-        send(hello.writeBuffer(SimFrontends.passwordOf(sessionId)).writeBoolean(false));
+        send(hello.writeBuffer(world.passwords.of(sessionId)).writeBoolean(false));
     }
 
     void send(JuteWriter frame) {

@@ -2,6 +2,7 @@ package org.lockstep.replica.sim;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.sim.SourceEdit;
@@ -57,5 +58,12 @@ class FrontendFaultTest {
     void theSimulatorFinds(Fault fault) throws Exception {
         new FaultSearch(fault.mode, ROOM, fault.source, fault.sound, fault.broken)
                 .assertDetected(fault.violation);
+    }
+
+    @Tag("planted")
+    @Test
+    void theSimulatorFindsAPasswordThatNoCheckpointKeeps() throws Exception {
+        new FaultSearch(Mode.REPLICA, SourceEdit.sourcesOf("state"), "tables/TableChanges", "session.passwordHash != null", "false")
+                .assertDetected("own password is refused");
     }
 }

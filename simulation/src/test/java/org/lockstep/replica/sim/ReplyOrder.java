@@ -26,6 +26,7 @@ final class ReplyOrder {
         if (xid == ClientLine.EVENT_XID) {
             return;
         }
+        world.passwords.onOutput(frame);
         Integer next = awaited.poll();
         if (next == null || next != xid) {
             // In a step of its own, because Netty swallows failures.

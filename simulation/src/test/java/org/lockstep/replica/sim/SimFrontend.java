@@ -87,6 +87,7 @@ final class SimFrontend {
                 requestListeners.getOrDefault(arguments[0], () -> {}).run();
                 SimulationFailure.require(frontend.refusals().count(Refusal.INTERNAL_ERROR) == 0,
                         "a connection is closed after an internal error");
+                SimulationFailure.require(frontend.refusals().count(Refusal.SESSION_PASSWORD) == 0, "a session's own password is refused");
             }
             return result;
         } catch (Throwable e) {

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import org.lockstep.frontend.SimFrontends;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.JuteWriter;
@@ -52,7 +51,7 @@ final class WireLine {
 
     void hello() {
         send(new JuteWriter().writeInt(0).writeLong(client.zxidSeen()).writeInt(client.timeoutMillis())
-                .writeLong(client.sessionId()).writeBuffer(SimFrontends.passwordOf(client.sessionId())).writeBoolean(false));
+                .writeLong(client.sessionId()).writeBuffer(world.passwords.of(client.sessionId())).writeBoolean(false));
     }
 
     void ping() {

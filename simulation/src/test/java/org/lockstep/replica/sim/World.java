@@ -15,6 +15,8 @@ final class World {
     private static final long PATIENCE_NANOS = 120 * SECOND;
     private static final long PRIME = 0x9E3779B97F4A7C15L;
 
+    final Passwords passwords = new Passwords();
+
     private final SplittableRandom random;
     private final PrintStream trace;
     private final PriorityQueue<Event> events = new PriorityQueue<>();

@@ -239,9 +239,9 @@ class LockstepTest {
 
     @Test
     void anImportRefusesAnUnknownFeatureLevel() {
-        Result result = run("import", "--feature-level", "9", directory.toString());
+        Result result = run("import", "--feature-level", "10", directory.toString());
         assertEquals(2, result.code(), result.out());
-        assertTrue(result.err().contains("is not a number from 1 to 8"), result.err());
+        assertTrue(result.err().contains("is not a number from 1 to 9"), result.err());
     }
 
     @Test

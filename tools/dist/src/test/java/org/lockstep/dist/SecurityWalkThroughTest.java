@@ -43,7 +43,6 @@ class SecurityWalkThroughTest {
         hosts.follow(properties.replaceFirst(""));
         hosts.follow(ThreeHosts.page("tasks/change-the-super-password.md"));
         hosts.follow(ThreeHosts.page("tasks/renew-certificates.md"));
-        hosts.follow(ThreeHosts.page("tasks/change-the-session-secret.md"));
         hosts.call("stop_clients");
 
         hosts.step("! bin/zkCli.sh -server zk1:2281 get /app/config", ".*Insufficient permission : /app/config.*");

@@ -17,7 +17,6 @@ import org.lockstep.ensemble.core.SharedSettings;
  * @param levelLimitedBy the reachable servers whose release or {@code featureLevel} allows no higher feature level
  * @param maxUnsyncedMillis the largest value of any reachable voter: how long a write may stay off some member's disk
  * @param keeperExtensionsBlocked whether that setting is in force, but the tree has its own {@code /keeper}
- * @param sessionSecretProblems one clause for each session secret that would end sessions
  */
 @NullMarked
 public record SettingsStatus(
@@ -25,8 +24,7 @@ public record SettingsStatus(
         List<String> differences,
         List<Integer> levelLimitedBy,
         int maxUnsyncedMillis,
-        boolean keeperExtensionsBlocked,
-        List<String> sessionSecretProblems) {
+        boolean keeperExtensionsBlocked) {
     public static final String KEEPER_REFUSAL = "keeperExtensions=true is refused, because the tree has its own"
             + " /keeper (move or delete that znode, or leave the setting off)";
 
@@ -41,8 +39,7 @@ public record SettingsStatus(
             List<Integer> serverIds,
             IntFunction<@Nullable ServerSettings> configured,
             int maxUnsyncedMillis,
-            boolean keeperExtensionsBlocked,
-            List<String> sessionSecretProblems) {
+            boolean keeperExtensionsBlocked) {
         Map<String, String> values = inForce.asConfig();
         String where = inForce.featureLevel() < SharedSettings.LEVEL_REPLICATED ? "in use here" : "in force";
         List<String> differences = new ArrayList<>();
@@ -70,13 +67,7 @@ public record SettingsStatus(
         if (keeperExtensionsBlocked) {
             differences.add(KEEPER_REFUSAL);
         }
-        return new SettingsStatus(
-                inForce,
-                differences,
-                levelLimitedBy,
-                maxUnsyncedMillis,
-                keeperExtensionsBlocked,
-                sessionSecretProblems);
+        return new SettingsStatus(inForce, differences, levelLimitedBy, maxUnsyncedMillis, keeperExtensionsBlocked);
     }
 
     public boolean keeperExtensionsActive() {

@@ -97,7 +97,6 @@ final class StatText {
         if (!settings.differences().isEmpty()) {
             text.append("Settings differ: ").append(String.join("; ", settings.differences())).append('\n');
         }
-        text.append(SessionSecretText.line(settings.sessionSecretProblems()));
         if (!server.pendingList().isEmpty()) {
             text.append(RoleText.PENDING_LIST).append(server.pendingList()).append('\n');
         }

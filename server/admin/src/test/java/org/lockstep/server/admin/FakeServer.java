@@ -108,7 +108,7 @@ public final class FakeServer implements ServerFacts {
 
     @Override
     public SettingsStatus settings() {
-        return new SettingsStatus(config().sharedSettings(), List.of(), List.of(), config().maxUnsyncedMillis(), false, List.of());
+        return new SettingsStatus(config().sharedSettings(), List.of(), List.of(), config().maxUnsyncedMillis(), false);
     }
 
     @Override

@@ -221,12 +221,6 @@ final class ConfigReader {
         if (KeyCatalogue.wantsSasl(source) && system.getProperty("java.security.auth.login.config") == null) {
             lines.add("no JAAS file is set (-Djava.security.auth.login.config=FILE), so clients cannot authenticate with SASL");
         }
-        if (source.values().get(Setting.SESSION_SECRET_FILE) != null
-            && !"required".equals(source.values().get(Setting.SESSION_SECRET_USE))) {
-            lines.add("sessionSecretUse=" + source.values().get(Setting.SESSION_SECRET_USE)
-                + ": sessions can still be hijacked with ZooKeeper's predictable session passwords;"
-                + " move on to required once all servers have this setting");
-        }
         if (source.values().get(Setting.SKIP_ACL).equals(true)) {
             lines.add("skipACL=yes: ACL checks are off, so every client has full access (in an ensemble, once all voters have this setting)");
         }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.wire.TextFiles;
@@ -36,42 +35,6 @@ public record SessionSecrets(
     /** Whether ZooKeeper's passwords are refused. */
     public boolean isRequired() {
         return use.equals("required");
-    }
-
-    /**
-     * What a restart of this server would use. This reads zoo.cfg and the secrets' files, so it may block.
-     *
-     * @throws ConfigException if they would keep the server from starting
-     */
-    public static SessionSecrets afterRestart(ServerConfig running) throws ConfigException {
-        Properties flags = System.getProperties();
-        ConfigSource source = new ConfigSource("zoo.cfg", currentKeys(running, flags), flags);
-        for (Setting setting : FILES) {
-            String name = source.text(setting.key);
-            Path file = name == null ? null : source.path(setting.key, name);
-            if (file != null && Files.exists(file) && !Files.isRegularFile(file)) {
-                return running.sessionSecrets(); // a pipe can be read only once
-            }
-        }
-        read(source);
-        source.requireNothingRefused();
-        return of(source.values());
-    }
-
-    /** The keys in use stand in for a zoo.cfg that is gone, or was a pipe. */
-    private static Properties currentKeys(ServerConfig running, Properties flags) throws ConfigException {
-        MembersFile beside = running.ensemble().membersFile();
-        if (beside != null && Files.isRegularFile(beside.zooCfg()) && Files.isReadable(beside.zooCfg())) {
-            return ConfigFile.readLeniently(beside.zooCfg(), flags).values();
-        }
-        Properties keys = new Properties();
-        for (Setting setting : List.of(
-                Setting.SESSION_SECRET_FILE, Setting.SESSION_SECRET_ACCEPTED_FILE, Setting.SESSION_SECRET_USE)) {
-            if (running.given().contains(setting)) {
-                keys.setProperty(setting.key, String.valueOf(running.values().get(setting)));
-            }
-        }
-        return keys;
     }
 
     static SessionSecrets of(Map<Setting, Object> values) {

@@ -8,9 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.session.Renewals.Attach;
@@ -38,14 +36,16 @@ final class EarlyAnswers {
     private static final class Handshake {
         final Connection connection;
         final long sessionId;
+        final byte[] password;
         final int timeoutMillis;
         final long sinceNanos;
         long renewedNanos;
         boolean isAnnounced;
 
-        Handshake(Connection connection, long sessionId, int timeoutMillis, long nowNanos) {
+        Handshake(Connection connection, long sessionId, byte[] password, int timeoutMillis, long nowNanos) {
             this.connection = connection;
             this.sessionId = sessionId;
+            this.password = password;
             this.timeoutMillis = timeoutMillis;
             sinceNanos = nowNanos;
             renewedNanos = nowNanos;
@@ -64,24 +64,22 @@ final class EarlyAnswers {
 
     private final RequestOrder order;
     private final Sessions sessions;
-    private final Supplier<FrontendOptions> options;
     private final FrontendClock clock;
     /** The newest of each session. */
     private final Map<Long, Handshake> waiting = new LinkedHashMap<>();
 
     private long askedNanos = LocalSession.NEVER;
 
-    EarlyAnswers(RequestOrder order, Sessions sessions, Supplier<FrontendOptions> options, FrontendClock clock) {
+    EarlyAnswers(RequestOrder order, Sessions sessions, FrontendClock clock) {
         this.order = order;
         this.sessions = sessions;
-        this.options = options;
         this.clock = clock;
     }
 
     /** The attach of this connection is being submitted. */
-    void add(Connection connection, long sessionId, int timeoutMillis) {
+    void add(Connection connection, long sessionId, byte[] password, int timeoutMillis) {
         closeAbandoned(sessionId);
-        waiting.put(sessionId, new Handshake(connection, sessionId, timeoutMillis, clock.exactNanos()));
+        waiting.put(sessionId, new Handshake(connection, sessionId, password, timeoutMillis, clock.exactNanos()));
         sessions.requestTick();
     }
 
@@ -181,8 +179,7 @@ final class EarlyAnswers {
         handshake.renewedNanos = now;
         Connection connection = handshake.connection;
         if (!connection.channel.hasAnsweredHandshake()) {
-            byte[] password = options.get().passwords().of(handshake.sessionId);
-            connection.channel.answerHandshake(handshake.timeoutMillis, handshake.sessionId, password);
+            connection.channel.answerHandshake(handshake.timeoutMillis, handshake.sessionId, handshake.password);
         }
     }
 }

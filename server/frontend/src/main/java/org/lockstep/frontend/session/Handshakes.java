@@ -1,6 +1,7 @@
 package org.lockstep.frontend.session;
 
 import java.util.function.Supplier;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.config.SessionPasswords;
 import org.lockstep.frontend.connection.Connection;
@@ -11,6 +12,7 @@ import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.Reply;
+import org.lockstep.state.sessions.PasswordHash;
 import org.lockstep.state.tables.MigrationStatus;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
@@ -57,14 +59,16 @@ public final class Handshakes {
 
     /** Whether it asks for a session that is alive, with its password: a made-up id earns no precedence. */
     public boolean returns(ConnectRequest request) {
-        return request.sessionId() != 0 && state.hasSession(request.sessionId())
-                && options.get().passwords().matches(request.sessionId(), request.password());
+        return PasswordCheck.verify(request, state, options.get().passwords()) != null;
     }
 
     public void connect(Connection connection, ConnectRequest request) {
         boolean isAhead = request.lastZxidSeen() > state.lastZxid();
+        // With other servers, only the log knows whether a session has ended or is new: even an observer can be ahead of this one.
+        boolean knowsAllSessions = sessions.isAlone() && !order.freshReads().isFollowed();
+        boolean canCheckPassword = request.sessionId() == 0 || state.hasSession(request.sessionId()) || knowsAllSessions;
         // An attach takes no zxid, so this server may have the client's zxid and still lack its last attach.
-        if (!isAhead && request.lastZxidSeen() <= state.highestVisibleZxid(request.sessionId())) {
+        if (!isAhead && canCheckPassword && request.lastZxidSeen() <= state.highestVisibleZxid(request.sessionId())) {
             admit(connection, request);
         } else if (isAhead && sessions.isAlone() && !mayExpire(request)) {
             refuseAsBehind(connection, request);
@@ -131,10 +135,12 @@ public final class Handshakes {
             connection.channel.close();
         } else if (request.sessionId() == 0) {
             create(connection, timeoutMillis);
-        } else if (isWelcome(connection, request)) {
-            sessions.dismiss(request.sessionId());
-            sessions.earlyAnswers().add(connection, request.sessionId(), timeoutMillis);
-            attach(connection, request.sessionId(), timeoutMillis, 1);
+        } else if (state.hasSession(request.sessionId())) {
+            readmit(connection, request, timeoutMillis);
+        } else if (state.isFollower()) {
+            closeAsForeign(connection, request.sessionId());
+        } else {
+            connection.refuseSession(Refusal.SESSION_GONE, "its session has ended");
         }
     }
 
@@ -152,12 +158,17 @@ public final class Handshakes {
         }
         long sessionId = drawn;
         sessions.self().writeTo(body.reset().writeInt(timeoutMillis));
+        boolean isRandom = state.featureLevel() >= SharedSettings.LEVEL_RANDOM_PASSWORDS;
+        byte[] password = isRandom ? options.get().passwords().draw() : options.get().passwords().of(sessionId);
+        if (isRandom) {
+            PasswordHash.of(password).writeTo(body);
+        }
         long submittedNanos = clock.exactNanos();
-        submit(reply -> created(connection, sessionId, timeoutMillis, submittedNanos, reply), OpCode.CREATE_SESSION, sessionId, 0,
-                connection.identities());
+        submit(reply -> created(connection, sessionId, password, timeoutMillis, submittedNanos, reply), OpCode.CREATE_SESSION,
+                sessionId, 0, connection.identities());
     }
 
-    private void created(Connection connection, long sessionId, int timeoutMillis, long submittedNanos, Reply reply) {
+    private void created(Connection connection, long sessionId, byte[] password, int timeoutMillis, long submittedNanos, Reply reply) {
         if (reply.err != ErrorCode.OK) {
             LOG.warn(connection.channel.refused(Refusal.SESSION_GONE),
                     "Closing {}: its session 0x{} could not be created: error {}", connection.channel.remoteAddress(),
@@ -166,10 +177,10 @@ public final class Handshakes {
             return;
         }
         connection.pipelineStats().operations.addSession();
-        begin(connection, new LocalSession(sessionId, timeoutMillis, 0, clock.nowMillis()), submittedNanos);
+        begin(connection, new LocalSession(sessionId, timeoutMillis, 0, clock.nowMillis()), password, submittedNanos);
     }
 
-    private void begin(Connection connection, LocalSession session, long submittedNanos) {
+    private void begin(Connection connection, LocalSession session, byte[] password, long submittedNanos) {
         if (!sessions.areKept()) {
             // Asked for from outside a view, and ordered when this server served there no more.
             connection.close(Refusal.NOT_SERVING, "this server has stopped serving");
@@ -177,27 +188,32 @@ public final class Handshakes {
         }
         session.confirmed(submittedNanos, clock.exactNanos());
         sessions.guard(session);
-        session.welcome(connection, options.get().passwords());
+        session.welcome(connection, password);
     }
 
     // ---- sessions that come again
 
-    private boolean isWelcome(Connection connection, ConnectRequest request) {
+    private void readmit(Connection connection, ConnectRequest request, int timeoutMillis) {
         long sessionId = request.sessionId();
         SessionPasswords passwords = options.get().passwords();
-        if (!passwords.matches(sessionId, request.password())) {
-            if (passwords.haveSecret()) {
-                LOG.warn(connection.channel.refused(Refusal.SESSION_PASSWORD),
-                        "Refusing {}: wrong password for session 0x{}. If many clients are refused, sessionSecretFile differs "
-                        + "between servers, or sessionSecretUse=required was set too early",
-                        connection.channel.remoteAddress(),
-                        Long.toHexString(sessionId));
-                connection.channel.refuseSession();
-            } else {
-                connection.refuseSession(Refusal.SESSION_PASSWORD, "wrong session password");
-            }
-            return false;
+        byte[] password = PasswordCheck.verify(request, state, passwords);
+        if (password == null && passwords.haveSecret() && state.passwordHash(sessionId) == null) {
+            LOG.warn(connection.channel.refused(Refusal.SESSION_PASSWORD),
+                    "Refusing {}: wrong password for session 0x{}. If many clients are refused, sessionSecretFile differs "
+                    + "between servers, or sessionSecretUse=required was set too early",
+                    connection.channel.remoteAddress(), Long.toHexString(sessionId));
+            connection.channel.refuseSession();
+        } else if (password == null) {
+            connection.refuseSession(Refusal.SESSION_PASSWORD, "wrong session password");
+        } else if (isWelcome(connection, request)) {
+            sessions.dismiss(sessionId);
+            sessions.earlyAnswers().add(connection, sessionId, password, timeoutMillis);
+            attach(connection, sessionId, password, timeoutMillis, 1);
         }
+    }
+
+    private boolean isWelcome(Connection connection, ConnectRequest request) {
+        long sessionId = request.sessionId();
         if (isLost(sessionId, request.lastZxidSeen())) {
             expireAsLost(connection, request);
             return false;
@@ -209,12 +225,6 @@ public final class Handshakes {
         if (state.wasEndingInSnapshot(sessionId) && !state.isFollower()) {
             connection.logClose(Refusal.SESSION_GONE, "its session was ending when the restored snapshot was taken");
             expire(connection, sessionId, "it was ending when the restored snapshot was taken");
-            return false;
-        }
-        boolean knowsAllSessions = sessions.isAlone() && !order.freshReads().isFollowed();
-        if (knowsAllSessions && !state.hasSession(sessionId) && !state.isFollower()) {
-            // With other servers, only the order knows: even an observer can be ahead of this one.
-            connection.refuseSession(Refusal.SESSION_GONE, "its session has ended");
             return false;
         }
         return true;
@@ -259,22 +269,23 @@ public final class Handshakes {
         return !state.isFollower() && zxid > state.baseOf(0) && (lostWrites.includes(zxid) || zxid > state.highestVisibleZxid(sessionId));
     }
 
-    /** The counter as it is known here; a session that is not known yet was made elsewhere a moment ago. */
+    /** The counter as it is known here; the session may have ended since an earlier attempt. */
     private int expectedAttach(long sessionId) {
         return Math.max(state.attach(sessionId), 0);
     }
 
-    private void attach(Connection connection, long sessionId, int timeoutMillis, int attempt) {
+    private void attach(Connection connection, long sessionId, byte[] password, int timeoutMillis, int attempt) {
         sessions.self().writeTo(body.reset().writeInt(timeoutMillis));
         long submittedNanos = clock.exactNanos();
-        submit(reply -> attached(connection, sessionId, timeoutMillis, attempt, submittedNanos, reply), OpCode.ATTACH_SESSION,
-                sessionId, expectedAttach(sessionId), connection.identities());
+        submit(reply -> attached(connection, sessionId, password, timeoutMillis, attempt, submittedNanos, reply),
+                OpCode.ATTACH_SESSION, sessionId, expectedAttach(sessionId), connection.identities());
     }
 
-    private void attached(Connection connection, long sessionId, int timeoutMillis, int attempt, long submittedNanos, Reply reply) {
+    private void attached(Connection connection, long sessionId, byte[] password, int timeoutMillis, int attempt, long submittedNanos,
+            Reply reply) {
         switch (reply.err) {
             case ErrorCode.OK -> begin(connection,
-                    new LocalSession(sessionId, timeoutMillis, counterOf(reply), clock.nowMillis()), submittedNanos);
+                    new LocalSession(sessionId, timeoutMillis, counterOf(reply), clock.nowMillis()), password, submittedNanos);
             case ErrorCode.SESSION_EXPIRED -> {
                 connection.logClose(Refusal.SESSION_GONE, "its session has ended");
                 reportExpiry(connection, sessionId);
@@ -282,19 +293,21 @@ public final class Handshakes {
             case ErrorCode.SESSION_MOVED -> {
                 // Another attach came first. If that client's latest connection is this one, it is still open.
                 if (connection.channel.isOpen() && attempt < ATTACH_ATTEMPTS_MAX) {
-                    attach(connection, sessionId, timeoutMillis, attempt + 1);
+                    attach(connection, sessionId, password, timeoutMillis, attempt + 1);
                 } else {
                     connection.close(Refusal.SESSION_GONE, "its session has moved to another connection");
                 }
             }
-            case ErrorCode.NOT_READ_ONLY -> {
-                LOG.info(connection.channel.refused(Refusal.NOT_SERVING),
-                        "Closing {}: its session 0x{} belongs to the ensemble that this one follows",
-                        connection.channel.remoteAddress(), Long.toHexString(sessionId));
-                connection.channel.close();
-            }
+            case ErrorCode.NOT_READ_ONLY -> closeAsForeign(connection, sessionId);
             default -> connection.close(Refusal.SESSION_GONE, "its session could not be resumed");
         }
+    }
+
+    private void closeAsForeign(Connection connection, long sessionId) {
+        LOG.info(connection.channel.refused(Refusal.NOT_SERVING),
+                "Closing {}: its session 0x{} belongs to the ensemble that this one follows",
+                connection.channel.remoteAddress(), Long.toHexString(sessionId));
+        connection.channel.close();
     }
 
     /**

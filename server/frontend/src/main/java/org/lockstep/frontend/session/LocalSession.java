@@ -4,7 +4,6 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.frontend.config.SessionPasswords;
 import org.lockstep.frontend.connection.ClientSession;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
@@ -194,10 +193,10 @@ final class LocalSession implements ClientSession {
     }
 
     /** Answers the handshake and lets requests in. If the connection has closed, the session waits for its client. */
-    void welcome(Connection newConnection, SessionPasswords passwords) {
+    void welcome(Connection newConnection, byte[] password) {
         if (tryBind(newConnection)) {
             lastContactMillis = newConnection.channel.stats().establishedMillis;
-            newConnection.channel.acceptSession(timeoutMillis, id, passwords.of(id), isReadOnly());
+            newConnection.channel.acceptSession(timeoutMillis, id, password, isReadOnly());
             newConnection.countSent();
         }
     }

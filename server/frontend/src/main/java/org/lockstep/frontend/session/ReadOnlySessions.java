@@ -41,22 +41,23 @@ public final class ReadOnlySessions {
 
     public void connect(Connection connection, ConnectRequest request) {
         boolean returns = request.sessionId() != 0;
+        byte[] password = returns ? PasswordCheck.verify(request, state, options.get().passwords()) : options.get().passwords().draw();
         if (!request.readOnly()) {
             connection.close(Refusal.NOT_SERVING, "this server is read-only");
         } else if (request.lastZxidSeen() > state.lastZxid()) {
             connection.close(Refusal.CLIENT_AHEAD, "it has seen a newer zxid than this server, which has lost "
                     + "contact with the majority");
-        } else if (returns && !options.get().passwords().matches(request.sessionId(), request.password())) {
-            connection.refuseSession(Refusal.SESSION_PASSWORD, "wrong session password");
         } else if (returns && !state.hasSession(request.sessionId())) {
             connection.close(Refusal.NOT_SERVING, "its session may have been created after this server lost "
                     + "contact with the majority");
+        } else if (password == null) {
+            connection.refuseSession(Refusal.SESSION_PASSWORD, "wrong session password");
         } else {
             LocalSession session = new LocalSession(returns ? request.sessionId() : ids.draw(),
                     options.get().negotiate(request.timeoutMillis()), 0, returns ? Origin.REPLICATED : Origin.LOCAL,
                     clock.nowMillis());
             expiry.add(session);
-            session.welcome(connection, options.get().passwords());
+            session.welcome(connection, password);
         }
     }
 

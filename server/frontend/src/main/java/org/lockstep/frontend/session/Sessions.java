@@ -138,7 +138,7 @@ public final class Sessions implements SessionListener {
         this.reports = new SessionReports(order, clock);
         this.guard = new ExpiryGuard(order.freshReads(), reports, clock);
         this.refused = new RefusedSessions(order, clock);
-        this.earlyAnswers = new EarlyAnswers(order, this, options, clock);
+        this.earlyAnswers = new EarlyAnswers(order, this, clock);
         this.renewals = new Renewals(order, this, options.get().serverId(), clock, earlyAnswers::closeAbandoned);
         this.directory = new SessionDirectory(state, guarded::get);
         order.setSessionReportListener(this::onNote);

@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.server.admin.MissingFiles;
 import org.lockstep.server.admin.RoleText;
-import org.lockstep.server.admin.SessionSecretText;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.tls.ServerStores;
@@ -66,7 +65,6 @@ final class RoleCheck {
 
     /** Returns false if nothing listens there. */
     private boolean query(InetSocketAddress address) {
-        SecretFiles.awaitNoticed(config);
         try {
             reportResponse(srvr(address));
         } catch (ConnectException e) {
@@ -108,7 +106,6 @@ final class RoleCheck {
         if (!RoleText.field(srvr, MissingFiles.FIELD + ": ").isEmpty()) {
             report.warn("data", MissingFiles.warning("This server"));
         }
-        SessionSecretText.parse(srvr).forEach(problem -> report.warn("sessions", SessionSecretText.warning(problem)));
         RoleText.parse(srvr).ifPresent(role -> {
             if (role.ready()) {
                 report.ok(SUBJECT, role.sentences("This server"));

@@ -43,6 +43,7 @@ import org.lockstep.state.requests.Reply;
 import org.lockstep.state.requests.RequestLimits;
 import org.lockstep.state.requests.StreamedReply;
 import org.lockstep.state.requests.WriteQuestions;
+import org.lockstep.state.sessions.PasswordHash;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.state.sessions.SessionListener;
 import org.lockstep.state.sessions.SessionOwner;
@@ -537,6 +538,12 @@ public final class StateMachine {
 
     public boolean hasSession(long sessionId) {
         return store.sessions.get(sessionId) != null;
+    }
+
+    /** See {@link Session#passwordHash}. Null also if there is no such session. */
+    public PasswordHash passwordHash(long sessionId) {
+        Session session = store.sessions.get(sessionId);
+        return session == null ? null : session.passwordHash;
     }
 
     /** See {@link Session#wasEndingInSnapshot}. Such a session may have lost ephemerals, and must not be resumed. */

@@ -9,6 +9,7 @@ import org.lockstep.state.acl.PluggedSchemes;
 import org.lockstep.state.membership.MembershipChange;
 import org.lockstep.state.migration.Migration;
 import org.lockstep.state.sessions.DiskLevel;
+import org.lockstep.state.sessions.PasswordHash;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.state.tables.OptionsInForce;
 import org.lockstep.state.tree.NodeStore;
@@ -173,8 +174,9 @@ public final class OrderedRequests {
             case CREATE_SESSION -> {
                 int timeoutMillis = in.readInt();
                 SessionOwner owner = SessionOwner.read(in);
+                PasswordHash passwordHash = PasswordHash.readIfPresent(in);
                 lastZxid++;
-                yield sessionWrites.create(sessionId, timeoutMillis, owner, options.supportsJournal() ? lastZxid : 0);
+                yield sessionWrites.create(sessionId, timeoutMillis, owner, passwordHash, options.supportsJournal() ? lastZxid : 0);
             }
             case ATTACH_SESSION -> sessionWrites.attach(sessionId, attach, in.readInt(), SessionOwner.read(in), out);
             case CLOSE_SESSION, EXPIRE_SESSION -> sessionWrites.close(sessionId, attach, ++lastZxid, timeMillis, turn);

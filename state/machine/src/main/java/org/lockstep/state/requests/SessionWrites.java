@@ -6,6 +6,7 @@ import org.lockstep.state.Owner;
 import org.lockstep.state.SessionEndStep;
 import org.lockstep.state.Turn;
 import org.lockstep.state.acl.Identities;
+import org.lockstep.state.sessions.PasswordHash;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.state.sessions.SessionListener;
 import org.lockstep.state.sessions.SessionOwner;
@@ -60,7 +61,7 @@ public final class SessionWrites {
     }
 
     /** A new session. Ids are never given out twice; should one come again, it is refused rather than taken over. */
-    int create(long sessionId, int timeoutMillis, SessionOwner owner, long eventPosition) {
+    int create(long sessionId, int timeoutMillis, SessionOwner owner, PasswordHash passwordHash, long eventPosition) {
         if (sessionId == 0 || timeoutMillis < 0 || !Owner.isSession(sessionId)) {
             return ErrorCode.BAD_ARGUMENTS;
         }
@@ -69,6 +70,7 @@ public final class SessionWrites {
         }
         Session session = new Session(sessionId, timeoutMillis, 0, owner);
         session.eventPosition = eventPosition;
+        session.passwordHash = passwordHash;
         store.addSession(session);
         return ErrorCode.OK;
     }

@@ -21,6 +21,8 @@ public final class Session {
     public long eventPosition;
     /** See {@code StateMachine.highestVisibleZxid}. It is in no digest. */
     public long highestVisibleZxid = Long.MAX_VALUE;
+    /** Null if its password follows from its id. It is in no digest, because ZooKeeper's snapshots cannot hold it. */
+    public PasswordHash passwordHash;
 
     /** What this session adds to the {@code ContentDigest}. */
     public long contentHash;

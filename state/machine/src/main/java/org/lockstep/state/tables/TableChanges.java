@@ -9,6 +9,7 @@ import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Digest;
 import org.lockstep.state.StateBase;
 import org.lockstep.state.journal.JournalChanges;
+import org.lockstep.state.sessions.PasswordHash;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.wire.JuteReader;
@@ -23,8 +24,9 @@ public final class TableChanges {
     private static final int PATH_KEY_BYTES = 16;
 
     /** A session's record. */
-    private record SessionRecord(int timeoutMillis, int attach, SessionOwner owner, long eventPosition, long highestVisibleZxid) {
-        static final SessionRecord REMOVED = new SessionRecord(-1, 0, null, 0, 0);
+    private record SessionRecord(int timeoutMillis, int attach, SessionOwner owner, long eventPosition, long highestVisibleZxid,
+            PasswordHash passwordHash) {
+        static final SessionRecord REMOVED = new SessionRecord(-1, 0, null, 0, 0, null);
     }
 
     private final Map<Long, SessionRecord> sessions = new HashMap<>();
@@ -35,7 +37,7 @@ public final class TableChanges {
 
     public void session(Session session) {
         sessions.put(session.id, new SessionRecord(session.timeoutMillis, session.attach, session.owner, session.eventPosition,
-                session.highestVisibleZxid));
+                session.highestVisibleZxid, session.passwordHash));
     }
 
     public void sessionRemoved(long sessionId) {
@@ -88,6 +90,9 @@ public final class TableChanges {
         }
         session.owner.writeTo(out.reset().writeInt(session.timeoutMillis).writeInt(session.attach));
         // Older releases ignore what follows the owner.
+        if (session.passwordHash != null) {
+            return session.passwordHash.writeTo(out.writeLong(session.eventPosition).writeLong(session.highestVisibleZxid)).toByteArray();
+        }
         if (session.highestVisibleZxid != Long.MAX_VALUE) {
             return out.writeLong(session.eventPosition).writeLong(session.highestVisibleZxid).toByteArray();
         }
@@ -107,6 +112,7 @@ public final class TableChanges {
         Session session = new Session(new JuteReader(key).readLong(), in.readInt(), in.readInt(), SessionOwner.read(in));
         session.eventPosition = in.remaining() == 0 ? 0 : in.readLong();
         session.highestVisibleZxid = in.remaining() == 0 ? Long.MAX_VALUE : in.readLong();
+        session.passwordHash = PasswordHash.readIfPresent(in);
         return session;
     }
 

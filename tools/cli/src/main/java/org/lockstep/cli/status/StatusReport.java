@@ -17,7 +17,6 @@ import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.server.admin.MissingFiles;
 import org.lockstep.server.admin.QuarantinedData;
 import org.lockstep.server.admin.RoleText;
-import org.lockstep.server.admin.SessionSecretText;
 import org.lockstep.server.config.ServerIds;
 import org.lockstep.server.http.RestartAdvice;
 
@@ -106,13 +105,6 @@ public final class StatusReport {
                 .toList();
     }
 
-    private List<String> sessionSecretProblems() {
-        return servers.stream()
-                .flatMap(server -> SessionSecretText.parse(server.response()).stream())
-                .distinct()
-                .toList();
-    }
-
     private List<Integer> standbysFor(StandbyReason... reasons) {
         List<String> labels = Stream.of(reasons).map(StandbyReason::label).toList();
         return standbys().entrySet().stream()
@@ -161,7 +153,6 @@ public final class StatusReport {
             lines.add("A disk is nearly full: writes that add data are refused. Free some space, or delete znodes.");
         }
         lines.addAll(missingFiles());
-        sessionSecretProblems().forEach(problem -> lines.add(SessionSecretText.warning(problem)));
         distinct("Feature level")
                 .forEach(level -> lines.add("Feature level " + level + ": see docs/reference/releases.md."));
         distinct("Settings differ").forEach(text -> lines.add("Settings differ: " + text + "."));
@@ -255,7 +246,6 @@ public final class StatusReport {
             lines.add("  {" + json(servers.get(i)) + (i + 1 < servers.size() ? "}," : "}"));
         }
         String pending = String.join(" ", pendingLists());
-        String secrets = String.join("; ", sessionSecretProblems());
         lines.add("], "
                 + String.join(
                         ", ",
@@ -263,7 +253,6 @@ public final class StatusReport {
                         member("in_place", servingVoters()),
                         member("one_may_be_restarted", oneMayBeRestarted()))
                 + (pending.isEmpty() ? "" : ", " + member("pending_list", pending))
-                + (secrets.isEmpty() ? "" : ", " + member("session_secret", secrets))
                 + (complete ? "}" : ", " + member("complete", false) + "}"));
         return lines;
     }
