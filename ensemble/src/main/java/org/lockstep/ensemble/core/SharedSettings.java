@@ -43,6 +43,9 @@ public record SharedSettings(
     /** The first level at which a large session can lose its ephemerals in several log entries. */
     public static final int LEVEL_SESSION_STEPS = 6;
 
+    /** The lowest level at which this build serves. Views of lower levels are only read from disks, and replaced. */
+    public static final int LEVEL_OLDEST_SERVED = 7;
+
     /** The first level at which a subtree of any size can get a quota. */
     public static final int LEVEL_LARGE_QUOTAS = 7;
 
