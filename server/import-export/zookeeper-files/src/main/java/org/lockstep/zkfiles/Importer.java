@@ -42,7 +42,7 @@ public final class Importer {
     private final SharedSettings settings;
     private long epoch;
 
-    /** @param settings those of the first view; their feature level decides the format of the files */
+    /** @param settings those of the first view */
     public Importer(ZooKeeperData data, SharedSettings settings) {
         this.data = data;
         this.settings = settings;
@@ -80,7 +80,7 @@ public final class Importer {
                     + " with a client instead");
         }
         ViewRecord view = new ViewRecord(epoch + 1, ensembleId, List.of(self), voters, ViewRecord.Origin.BOOTSTRAP, null,
-                Trim.nothing(0), null, settings.featureLevel() < SharedSettings.LEVEL_REPLICATED ? null : settings);
+                Trim.nothing(0), null, settings);
         DataDirectory.found(dataDir, dataLogDir, StorageOptions.DEFAULT,
                 Founding.of(self.diskId(), view, self, build -> write(build, view)));
     }

@@ -166,7 +166,6 @@ public final class Recovery implements AutoCloseable {
         try (DataDirectory fresh = replacement.open();
                 LmdbLog log = LmdbLog.open(fresh, FsyncPolicy.DURABLE, StorageOptions.DEFAULT, new MetricRegistry())) {
             log.putRecord(LostWrites.RECORD, lostWrites.encode());
-            fresh.markFeatureLevel(recovered.featureLevel());
             StateFiles.moveInto(fresh, StateFiles.list(recovered));
         }
     }
