@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.Cleanup;
 import org.lockstep.compat.migration.CopiedEnsemble.Client;
@@ -262,15 +261,10 @@ class DiskSnapshotsTest {
         ensemble.assertMovedAside(4, 5, 6);
     }
 
-    /** Level 5 changed how servers recognize restored disks. */
-    static List<Release> releasesWithoutAndWithLevel5() throws Exception {
-        return List.of(Release.lastOfLevel4(), Release.latest());
-    }
-
     @Tag("release")
-    @ParameterizedTest
-    @MethodSource("releasesWithoutAndWithLevel5")
-    void anEarlierReleasesCopiesServeUnderThisBuild(Release old) throws Exception {
+    @Test
+    void anEarlierReleasesCopiesServeUnderThisBuild() throws Exception {
+        Release old = Release.latest();
         start(Kind.LOCKSTEP, 3, 1, old::install);
         Client unaware = ensemble.newClient(1);
         ensemble.copyInTurn(4, 1, 2, 3);
@@ -288,9 +282,9 @@ class DiskSnapshotsTest {
     }
 
     @Tag("release")
-    @ParameterizedTest
-    @MethodSource("releasesWithoutAndWithLevel5")
-    void copiesOfOneViewServeUnderMixedReleases(Release old) throws Exception {
+    @Test
+    void copiesOfOneViewServeUnderMixedReleases() throws Exception {
+        Release old = Release.latest();
         start(Kind.LOCKSTEP, 3, 0, each -> old.install(each).withoutDemotions());
         ensemble.kill(1, 2, 3);
         ensemble.copy(1, 2, 3);

@@ -23,8 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.admin.ScriptRunner.Run;
 import org.lockstep.compat.clients.InProcessServer;
@@ -125,12 +123,6 @@ class RecoverScriptTest {
     }
 
     /** The same directory as server 1 of the ensemble, without server.N lines. */
-    private ServerOptions standalone() throws IOException {
-        return new ServerOptions(Files.createDirectories(temp.resolve("standalone")))
-                .heapMegabytes(128)
-                .set("dataDir", ensemble.server(0).dataDir().toString());
-    }
-
     @Test
     void aMemberOfTheLastViewHasEveryAcknowledgedWriteAndSession() throws Exception {
         create(3, ServerOptions::withoutDemotions);
@@ -165,33 +157,6 @@ class RecoverScriptTest {
         }
     }
 
-    static List<Release> releases() throws Exception {
-        return List.of(Release.first(), Release.lastOfLevel1());
-    }
-
-    @Tag("release")
-    @ParameterizedTest
-    @MethodSource("releases")
-    void theDirectoryOfAnEarlierReleaseKeepsItsFeatureLevel(Release release) throws Exception {
-        create(2, release::install);
-        ensemble.start();
-        killUnderLoad(200);
-        ServerOptions alone = standalone();
-        Files.write(
-                temp.resolve("standalone/zoo.cfg"),
-                List.of("dataDir=" + ensemble.server(0).dataDir(), "clientPort=0"));
-
-        // This release starts only at feature level 1.
-        try (ServerProcess server = new LockstepProcess(Release.lastOfLevel1().install(alone))) {
-            String report = succeeded(recover(server, "--yes"));
-            assertTrue(report.contains("Feature level        1"), report);
-            ZooKeeper client = connect(server.start());
-            assertHasEveryAcknowledgedWrite(client);
-            assertNotNull(client.exists("/owner1", false));
-            client.close();
-        }
-    }
-
     @Tag("release")
     @Test
     @Tag("root")
@@ -203,7 +168,6 @@ class RecoverScriptTest {
             ZooKeeper client = connect(server.start());
             client.create("/kept", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             client.close();
-            Release.awaitTables(server);
             server.kill();
             long usedBytes = Files.getFileStore(small).getTotalSpace()
                     - Files.getFileStore(small).getUsableSpace();

@@ -3,7 +3,6 @@ package org.lockstep.log.sim;
 import java.io.IOException;
 import java.util.Collections;
 import org.lockstep.directory.FileCheck;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.sim.VolatileDisk.Loss;
@@ -73,20 +72,8 @@ enum CrashScript {
         run.process(StorageProcess::installView);
     }),
     FIRST_STATE(CrashScript::createFirstState),
-    FIRST_LMDB_STATE(oldEngine(), CrashScript::createFirstState),
-    LMDB_CHECKPOINT(oldEngine(), run -> interruptCheckpoint(run, Loss.EVERYTHING)),
     CHECKPOINT(run -> interruptCheckpoint(run, Loss.EVERYTHING)),
     CHECKPOINT_WITH_REORDERED_NAMES(run -> interruptCheckpoint(run, Loss.ALL_BUT_THE_LAST_NAME)),
-    DELTAS_ON_A_LOW_DISK(
-            oldEngine(),
-            run -> run.process(server -> {
-                server.installView();
-                checkpoint(server, 50, 1500);
-                checkpoint(server, 10, 1500);
-                server.state().reportFreeBytes(100 << 20);
-                checkpoint(server, 1, 10);
-                server.state().mergeAll();
-            })),
     SMALL_RUNS_ON_A_LARGE_BASE(run -> run.process(server -> {
         server.installView();
         for (int i = 0; i < 12; i++) {
@@ -110,20 +97,6 @@ enum CrashScript {
         run.crashAtAnyPoint();
         server.state().discard();
     })),
-    CHECKPOINTS_DURING_A_MIGRATION(
-            oldEngine(),
-            run -> run.process(server -> {
-                beginMigration(server);
-                checkpoint(server, 3, 100);
-                server.state().mergeAll();
-            })),
-    END_OF_A_MIGRATION(
-            oldEngine(),
-            run -> run.process(server -> {
-                beginMigration(server);
-                run.crashAtAnyPoint();
-                server.state().mergeAll();
-            })),
     LOG_DELETED_WHILE_STOPPED(run -> {
         run.process(server -> {});
         run.losePower(Loss.EVERYTHING);
@@ -135,7 +108,6 @@ enum CrashScript {
         run.deleteFiles("log*");
     }),
     FILES_DELETED_WHILE_RUNNING(CrashScript::deleteFilesInUse),
-    LMDB_FILES_DELETED_WHILE_RUNNING(oldEngine(), CrashScript::deleteFilesInUse),
     LOG_DELETED_AGAIN_AFTER_A_STOP(run -> {
         run.process(server -> {
             storeFirstState(server);
@@ -177,31 +149,11 @@ enum CrashScript {
         checkpoint(server, 9, 10);
         deleteAfterFailure(run, server, server.state()::mergeAll);
     })),
-    FILES_DELETED_AFTER_A_FAILED_MIGRATION(
-            oldEngine(),
-            run -> run.process(server -> {
-                beginMigration(server);
-                deleteAfterFailure(run, server, server.state()::mergeAll);
-            })),
     FILES_RESCUED_AFTER_A_FAILED_CHECKPOINT(run -> run.process(server -> {
         storeFirstState(server);
         write(server, 2, 70_000);
         rescueAfterFailure(run, server, () -> server.state().checkpoint(server.lastDurable()));
     })),
-    FILES_RESCUED_AFTER_A_FAILED_MIGRATION(
-            oldEngine(),
-            run -> run.process(server -> {
-                beginMigration(server);
-                rescueAfterFailure(run, server, server.state()::mergeAll);
-            })),
-    WORK_AFTER_A_FAILED_MIGRATION(
-            oldEngine(),
-            run -> run.process(server -> {
-                beginMigration(server);
-                run.failAnyFsync(server.state()::mergeAll);
-                run.mayFail(server.state()::mergeAll);
-                run.mayFail(() -> checkpoint(server, 3, 100));
-            })),
     SEGMENTS_DELETED_AS_THEY_ARE_OPENED(run -> {
         run.process(server -> {
             run.interleave(() -> openSegments(server), () -> run.deleteFiles("tail.segment.*"));
@@ -211,7 +163,6 @@ enum CrashScript {
         run.losePower(Loss.EVERYTHING);
     }),
     FILES_DELETED_DURING_A_REOPENING(CrashScript::deleteDuringReopening),
-    LMDB_FILES_DELETED_DURING_A_REOPENING(oldEngine(), CrashScript::deleteDuringReopening),
     FILES_REPLACED_DURING_A_CHECKPOINT(run -> run.process(server -> {
         beginFileCheck(server);
         write(server, 2, 70_000);
@@ -242,10 +193,6 @@ enum CrashScript {
     CrashScript(LevelPlan plan, Steps steps) {
         this.plan = plan;
         this.steps = steps;
-    }
-
-    private static LevelPlan oldEngine() {
-        return LevelPlan.at(SharedSettings.LEVEL_REPLICATED);
     }
 
     private static void write(StorageProcess server, int slots, int bytes) {
@@ -345,13 +292,5 @@ enum CrashScript {
             server.state().checkpoint(server.lastDurable());
         });
         run.losePower(loss);
-    }
-
-    /** Leaves the state copied to tables, which are not checked or published yet. */
-    private static void beginMigration(StorageProcess server) {
-        storeFirstState(server);
-        server.state().markFeatureLevel(LevelPlan.NEWEST.firstLevel());
-        server.state().mergeStep();
-        server.state().mergeStep();
     }
 }

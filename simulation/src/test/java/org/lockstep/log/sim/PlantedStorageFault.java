@@ -29,14 +29,6 @@ enum PlantedStorageFault {
             "acknowledged slot .* is lost",
             edit("log/order/Tail", "file.writeAgain();", "file.endBytes();"),
             edit("log/order/Tail", "file.flush();", "")),
-    CHECKPOINT_POSITION_COMMITTED_LATER(
-            CrashScript.LMDB_CHECKPOINT,
-            "znode .* is wrong",
-            edit("store/legacy/LmdbState", "changes.run(txn);", "changes.run(txn); }); commit(txn -> {")),
-    DELTAS_DROPPED_EARLY_ON_A_SHORT_DISK(
-            CrashScript.DELTAS_ON_A_LOW_DISK,
-            "znode .* is wrong",
-            edit("store/legacy/Deltas", "current.remaining() == 0", "current.remaining() == 0 || diskIsShort")),
     /** The rule stops the server before anything is lost. */
     TAIL_REUSED_WITHOUT_ASKING(
             CrashScript.BATCH_OUTGROWS_THE_WRITE_AHEAD_FILES,
@@ -121,7 +113,7 @@ enum PlantedStorageFault {
     RECEIVED_TABLES_DELETED_AS_LEFTOVERS(
             CrashScript.RECEIVED_STATE,
             "a received state is lost",
-            edit("store/lsm/TableFiles", "!imported.contains(file)", "true")),
+            edit("store/lsm/TableFiles", "files.removeAll(listedIn(importManifest(directory)));", "")),
     STATE_DISCARDED_BEFORE_A_BLANK_ONE_EXISTS(
             CrashScript.DISCARDED_STATE,
             "state.manifest is damaged.*missing",
@@ -129,28 +121,6 @@ enum PlantedStorageFault {
                     "store/StateFiles",
                     "directory.requireStateClosed();",
                     "Files.deleteIfExists(directory.manifestFile()); TableFiles.writeBlankManifest(directory);")),
-    PLACEHOLDER_DELETED_BEFORE_THE_STATE_EXISTS(
-            CrashScript.FIRST_STATE,
-            "state.manifest is damaged.*missing",
-            edit(
-                    "store/StateFiles",
-                    "createBlank(directory);",
-                    "deletePlaceholder(directory); createBlank(directory);")),
-    FIRST_STATE_CREATED_IN_PLACE(
-            CrashScript.FIRST_LMDB_STATE,
-            "state.mdb (is damaged|belongs to a different)",
-            edit("store/StateFiles", "Path.of(directory.stateFile() + \".new\")", "directory.stateFile()")),
-    MIGRATION_SKIPS_CHECKPOINTS(
-            CrashScript.CHECKPOINTS_DURING_A_MIGRATION,
-            "the state is at|znode .* is wrong",
-            edit("store/Migration", "running.store().writeWithoutMerging(checkpoint);", "")),
-    OLD_STATE_DELETED_BEFORE_THE_MANIFEST_IS_DURABLE(
-            CrashScript.END_OF_A_MIGRATION,
-            "state.manifest is damaged.*missing",
-            edit(
-                    "store/lsm/TableStore",
-                    "versions.publish(directory.manifestFile())",
-                    "{ TableFiles.deleteLmdbState(directory); versions.publish(directory.manifestFile()); }")),
     LOG_LINKED_WITHOUT_A_DIRECTORY_FSYNC(
             CrashScript.LOG_DELETED_WHILE_STOPPED,
             "log.mdb is damaged.*missing",
@@ -199,25 +169,10 @@ enum PlantedStorageFault {
             CrashScript.FILES_RESCUED_AFTER_A_FAILED_CHECKPOINT,
             "is damaged: it is missing",
             edit("store/lsm/Versions", "failed = next;", "")),
-    TABLES_OF_A_FAILED_MIGRATION_NOT_RESCUED(
-            CrashScript.FILES_RESCUED_AFTER_A_FAILED_MIGRATION,
-            "is damaged: it is missing",
-            edit("store/StateStore", "pending.restoreDeleted();", "")),
-    CHECKPOINT_AFTER_A_FAILED_MIGRATION(
-            CrashScript.WORK_AFTER_A_FAILED_MIGRATION,
-            "the state is at",
-            edit("store/Migration", "hasTriedToPublish = true;", "")),
     VALUES_OF_A_FAILED_CHECKPOINT_UNMAPPED(
             CrashScript.FILES_DELETED_AFTER_A_FAILED_CHECKPOINT,
             "the state is closed",
             edit("store/lsm/Versions", " || failed.values().containsKey(file.number())", "")),
-    TABLES_OF_A_FAILED_MIGRATION_NOT_RESTORED(
-            CrashScript.FILES_DELETED_AFTER_A_FAILED_MIGRATION,
-            "is damaged: it is missing",
-            edit(
-                    "store/lsm/TableCopy",
-                    "tables.close();",
-                    "try { tables.versions().close(); } catch (IOException e) {}")),
     CHECKPOINT_DOES_NOT_RECREATE_THE_DIRECTORY(
             CrashScript.DIRECTORY_DELETED_DURING_A_CHECKPOINT,
             "lockstep-3 was deleted",
