@@ -39,7 +39,7 @@ class BackupFormatsTest {
         ByteArrayOutputStream stateFile = new ByteArrayOutputStream();
         try (DataDirectory directory = Samples.newDirectory(dataDir);
                 StateStore state = Samples.smallState(directory);
-                OutgoingState export = state.export(1 << 16, 1 << 20)) {
+                OutgoingState export = Samples.export(state)) {
             KeptState.write(stateFile, new KeptState.Head(TIME_MILLIS, Samples.POSITION, OPTIONS), export);
         }
         golden.add("state", stateFile.toByteArray());

@@ -20,7 +20,7 @@ import org.lockstep.log.order.LmdbLog;
 
 /** What the tests of this module share. */
 public final class Fixtures {
-    public static final StorageOptions SMALL = new StorageOptions(64 << 20, 64 << 10, 256 << 20, 1 << 20);
+    public static final StorageOptions SMALL = new StorageOptions(64 << 20, 64 << 10, 1 << 20);
     private static final int PART_BYTES = 64 << 10;
 
     private Fixtures() {}

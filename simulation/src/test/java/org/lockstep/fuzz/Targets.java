@@ -12,7 +12,7 @@ import org.lockstep.replica.catchup.BulkTarget;
 import org.lockstep.server.config.ConfigTarget;
 import org.lockstep.server.sasl.ProofTarget;
 import org.lockstep.state.NodeTarget;
-import org.lockstep.store.legacy.StateCopyTarget;
+import org.lockstep.store.StateCopyTarget;
 import org.lockstep.zkfiles.SnapshotTarget;
 import org.lockstep.zkfiles.TransactionsTarget;
 

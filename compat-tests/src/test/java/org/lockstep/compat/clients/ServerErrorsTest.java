@@ -162,16 +162,8 @@ class ServerErrorsTest {
 
     @Tag("release")
     @Test
-    void aForeignFileInPlaceOfTheStateIsNamed() throws Exception {
-        Path state = stoppedServer("featureLevel=2", "state.mdb");
-        Files.writeString(state, "a shopping list ".repeat(10_000));
-        assertRefusedAndUntouched(UNABLE_TO_ACCESS_DATADIR, state.toString(), "not a file of this server");
-    }
-
-    @Tag("release")
-    @Test
     void aMissingFileIsNamed() throws Exception {
-        Path state = stoppedServer("", "state.manifest");
+        Path state = stoppedServer();
         Files.delete(state);
         assertRefusedAndUntouched(DATA_DAMAGED, state.toString(), "missing");
         assertFalse(Files.exists(state), "an empty one in its place would hide the loss");
@@ -246,16 +238,13 @@ class ServerErrorsTest {
         assertEquals(before, checksums());
     }
 
-    /** Stops a server with this setting once it has the named state file, and returns that file's path. */
-    private Path stoppedServer(String line, String stateFile) throws Exception {
-        try (LockstepProcess server = new LockstepProcess(InProcessServer.embed(options(line)))) {
+    /** Stops a server that has a znode, and returns the path of its manifest. */
+    private Path stoppedServer() throws Exception {
+        try (LockstepProcess server = new LockstepProcess(InProcessServer.embed(options("")))) {
             server.start();
             RawClient.create(server, "/a", NEEDLE);
-            Path file = server.dataDir().resolve("lockstep-3").resolve(stateFile);
-            Path first = file.resolveSibling("state.mdb"); // a complete state too, until tables have replaced it
-            Await.until(stateFile, () -> Files.exists(file) && (file.equals(first) || Files.notExists(first)));
             server.stop();
-            return file;
+            return server.dataDir().resolve("lockstep-3/state.manifest");
         }
     }
 

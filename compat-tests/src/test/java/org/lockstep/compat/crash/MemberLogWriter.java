@@ -9,7 +9,7 @@ import org.lockstep.log.order.LmdbLog;
 
 /** A program for {@link MemberLogPowerLossTest}: does {@link MemberSteps} on a log and says when each was done. */
 final class MemberLogWriter {
-    static final StorageOptions OPTIONS = new StorageOptions(64 << 20, 64 << 20, 1 << 20, 1 << 16);
+    static final StorageOptions OPTIONS = new StorageOptions(64 << 20, 64 << 20, 1 << 16);
 
     private MemberLogWriter() {}
 

@@ -36,7 +36,7 @@ class SegmentsPowerLossTest {
     private static final long SEED = Long.getLong("lockstep.crash.seed", 1);
     private static final int SLOTS = 150;
     private static final int LARGE = 128 << 10;
-    private static final StorageOptions OPTIONS = new StorageOptions(64 << 20, 64 << 10, 1 << 20, 0, 8 * LARGE);
+    private static final StorageOptions OPTIONS = new StorageOptions(64 << 20, 64 << 10, 0, 8 * LARGE);
 
     @TempDir
     Path scratch;
@@ -105,7 +105,7 @@ class SegmentsPowerLossTest {
                         null,
                         Trim.nothing(0),
                         null,
-                        SharedSettings.of(SharedSettings.LEVEL_REPLICATED, FsyncPolicy.DURABLE));
+                        SharedSettings.of(SharedSettings.LEVEL_MAX, FsyncPolicy.DURABLE));
                 log.install(view, self, Effect.Base.EMPTY, Trim.nothing(0));
                 RecordedSteps.reportDone();
                 boolean usedSegments = false;

@@ -29,7 +29,7 @@ class JournalFormatTest {
     void chunksOfFormat1(@TempDir Path dataDir) throws Exception {
         GoldenFile golden = GoldenFile.of("event-journal", 1);
         try (DataDirectory directory = Samples.newDirectory(dataDir);
-                StateStore store = StateStore.open(directory, Samples.STORAGE, new MetricRegistry())) {
+                StateStore store = StateStore.open(directory, new MetricRegistry())) {
             StateMachine machine = new StateMachine(store, FixedLog.OPTIONS);
             machine.useOptions(3, new StateOptions(false, true, true, true, true, 2048, false, 0));
             FixedLog.apply(machine, GoldenFile.of("unchecked-results", 1));

@@ -49,7 +49,7 @@ class Level4FormatsTest {
         try (DataDirectory directory = Samples.newDirectory(dataDir)) {
             directory.markFeatureLevel(4);
             Files.readAllLines(dataDir.resolve("lockstep-6")).forEach(golden::add);
-            try (StateStore state = StateStore.open(directory, Samples.STORAGE, new MetricRegistry())) {
+            try (StateStore state = StateStore.open(directory, new MetricRegistry())) {
                 StateMachine machine = new StateMachine(state, StateOptions.DEFAULTS);
                 long sessionId = FixedLog.applyLevel4(machine, golden);
                 state.writeWithoutMerging(machine.freeze(Positions.toMark(Samples.POSITION)));

@@ -80,7 +80,7 @@ class Level5FormatsTest {
     }
 
     private static void addDisconnectedSession(GoldenFile golden, DataDirectory directory) throws Exception {
-        try (StateStore state = StateStore.open(directory, Samples.STORAGE, new MetricRegistry())) {
+        try (StateStore state = StateStore.open(directory, new MetricRegistry())) {
             StateMachine machine = new StateMachine(state, StateOptions.DEFAULTS);
             long sessionId = FixedLog.applyLevel4(machine, golden);
             StateViews.begin(machine, VIEW);

@@ -25,7 +25,7 @@ class Level9FormatsTest {
         try (DataDirectory directory = Samples.newDirectory(dataDir)) {
             directory.markFeatureLevel(9);
             Files.readAllLines(dataDir.resolve("lockstep-11")).forEach(golden::add);
-            try (StateStore state = StateStore.open(directory, Samples.STORAGE, new MetricRegistry())) {
+            try (StateStore state = StateStore.open(directory, new MetricRegistry())) {
                 StateMachine machine = new StateMachine(state, StateOptions.DEFAULTS);
                 long sessionId = FixedLog.applyLevel9(machine, golden, hash);
                 state.writeWithoutMerging(machine.freeze(Positions.toMark(Samples.POSITION)));

@@ -22,13 +22,15 @@ import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Node;
+import org.lockstep.state.OutgoingState;
 import org.lockstep.state.StateBase;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.store.StateStore;
+import org.lockstep.store.common.StateChunks;
 
 /** Fixed values for the golden files. Neighbouring fields differ, so that swapping two of them changes the bytes. */
 public final class Samples {
-    public static final StorageOptions STORAGE = new StorageOptions(64 << 20, 64 << 10, 256 << 20, 1 << 20);
+    public static final StorageOptions STORAGE = new StorageOptions(64 << 20, 64 << 10, 1 << 20);
     public static final UUID ENSEMBLE = new UUID(0xe1, 0xe2);
     public static final MemberId FIRST = new MemberId(1, new UUID(0xd1, 0xd2), 0x1111);
     public static final MemberId SECOND = new MemberId(2, new UUID(0xd3, 0xd4), 0x2222);
@@ -63,9 +65,36 @@ public final class Samples {
 
     /** Opens the state of a new directory, and stores ZooKeeper's system znodes in it. */
     public static StateStore smallState(DataDirectory directory) {
-        StateStore state = StateStore.open(directory, STORAGE, new MetricRegistry());
+        StateStore state = StateStore.open(directory, new MetricRegistry());
         state.write(new CountersOnly(new StateMachine(state, FixedLog.OPTIONS).freeze(Positions.toMark(POSITION))));
         return state;
+    }
+
+    /** An export of {@link #smallState}, whose header has the commit number of the golden files. */
+    public static OutgoingState export(StateStore state) {
+        OutgoingState export = state.export(1 << 16, 1 << 20);
+        StateChunks.Header header = StateChunks.Header.decode(export.header());
+        return new OutgoingState() {
+            @Override
+            public byte[] header() {
+                return new StateChunks.Header(header.diskId(), 9, header.entries(), header.mark()).encode();
+            }
+
+            @Override
+            public byte[] mark() {
+                return export.mark();
+            }
+
+            @Override
+            public byte[] next() {
+                return export.next();
+            }
+
+            @Override
+            public void close() {
+                export.close();
+            }
+        };
     }
 
     /** Leaves out the optional META entries, so that adding one does not change every sample that holds a state. */

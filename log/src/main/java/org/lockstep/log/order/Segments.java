@@ -2,9 +2,7 @@ package org.lockstep.log.order;
 
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
-import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.log.order.OpenSegments.Segment;
 
 /**
@@ -46,12 +44,7 @@ final class Segments {
 
     /** Whether the slot belongs in a segment, if the policy is {@code durable}. */
     boolean isLarge(Slot slot) {
-        return slot.payload().length >= segmentBytes / LARGE_SLOTS_PER_SEGMENT && isEnabled();
-    }
-
-    private boolean isEnabled() {
-        ViewRecord view = disk.member().installed();
-        return segmentBytes > 0 && view != null && view.featureLevel() >= SharedSettings.LEVEL_REPLICATED;
+        return slot.payload().length >= segmentBytes / LARGE_SLOTS_PER_SEGMENT && segmentBytes > 0;
     }
 
     /** Whether large slots currently go to segments. Any thread. */

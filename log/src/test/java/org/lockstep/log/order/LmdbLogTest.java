@@ -175,7 +175,7 @@ public class LmdbLogTest {
     @ParameterizedTest
     @EnumSource(FsyncPolicy.class)
     void growsItsMaps(FsyncPolicy policy) {
-        StorageOptions tiny = new StorageOptions(256 << 10, 256 << 10, 256 << 10, 1 << 16);
+        StorageOptions tiny = new StorageOptions(256 << 10, 256 << 10, 1 << 16);
         List<Slot> all = slots(1, 0, 500, 6000);
         try (LogDirectory directory = LogDirectory.open(dataDir, tiny);
                 LmdbLog log = LmdbLog.open(directory, policy, tiny, new MetricRegistry())) {

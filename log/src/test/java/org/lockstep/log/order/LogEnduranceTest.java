@@ -48,7 +48,7 @@ class LogEnduranceTest {
     @ParameterizedTest
     @EnumSource(value = FsyncPolicy.class, names = {"DURABLE", "NO_SYNC"})
     void deletingAsMuchAsAppendingKeepsTheFilesBounded(FsyncPolicy policy) throws Exception {
-        StorageOptions options = new StorageOptions(16 << 20, 1 << 20, 1 << 20, 1 << 18);
+        StorageOptions options = new StorageOptions(16 << 20, 1 << 20, 1 << 18);
         MetricRegistry registry = new MetricRegistry();
         long logBytesEarly = 0;
         ExecutorService foldThread = Executors.newSingleThreadExecutor();

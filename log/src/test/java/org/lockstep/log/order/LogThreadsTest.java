@@ -58,7 +58,7 @@ class LogThreadsTest {
     private static final long MEMORY_BYTES_MIN = 2L << 30;
     private static final int READ_EVERY_NANOS = 500_000;
     private static final int KEPT = 2000;
-    private static final StorageOptions OPTIONS = new StorageOptions(64 << 20, 1 << 20, 1 << 20, 1 << 16);
+    private static final StorageOptions OPTIONS = new StorageOptions(64 << 20, 1 << 20, 1 << 16);
 
     /** What is secured, for who reads meanwhile: how far each view goes, per sender. Never changed, only replaced. */
     private record Secured(TreeMap<Long, Trim> views) {

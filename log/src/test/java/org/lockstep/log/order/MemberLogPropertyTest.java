@@ -39,7 +39,7 @@ import org.lockstep.log.Views;
 class MemberLogPropertyTest {
     private static final int SEEDS = Integer.getInteger("log.seeds", 12);
     private static final int STEPS = 150;
-    private static final StorageOptions OPTIONS = new StorageOptions(32 << 20, 16 << 10, 1 << 20, 1 << 16);
+    private static final StorageOptions OPTIONS = new StorageOptions(32 << 20, 16 << 10, 1 << 16);
 
     @TempDir
     Path scratch;
@@ -72,7 +72,7 @@ class MemberLogPropertyTest {
 
     @Test
     void holdsWhatTheModelHoldsWithSegments() throws IOException {
-        options = new StorageOptions(32 << 20, 16 << 10, 1 << 20, 1 << 16, 128 << 10);
+        options = new StorageOptions(32 << 20, 16 << 10, 1 << 16, 128 << 10);
         holdsWhatTheModelHolds(FsyncPolicy.DURABLE);
         assertTrue(Files.exists(SegmentFiles.path(directory.logPath(), 0)));
     }

@@ -49,7 +49,7 @@ class SegmentsTest implements TailMedium {
     private static final int SEGMENT_BYTES = 512 << 10;
     private static final int LARGE = 60_000;
     private static final int SMALL = 200;
-    private static final StorageOptions OPTIONS = new StorageOptions(64 << 20, 64 << 10, 1 << 20, 0, SEGMENT_BYTES);
+    private static final StorageOptions OPTIONS = new StorageOptions(64 << 20, 64 << 10, 0, SEGMENT_BYTES);
 
     @TempDir
     Path dataDir;
@@ -96,12 +96,6 @@ class SegmentsTest implements TailMedium {
         assertWhole();
         restart();
         assertWhole();
-    }
-
-    @Test
-    void featureLevel1HasNoSegments() throws Exception {
-        start(Views.view(1, 1, null));
-        assertNoSegmentsAreUsed();
     }
 
     @Test

@@ -317,7 +317,7 @@ class TailTest {
     @Test
     void slotsAreSecuredWhileOthersAreFolded() {
         Path dir = scratch.resolve("fold");
-        StorageOptions options = new StorageOptions(64 << 20, 64 << 10, 1 << 20, 1 << 16);
+        StorageOptions options = new StorageOptions(64 << 20, 64 << 10, 1 << 16);
         List<Slot> all = slots(1, 0, 3000, 400);
         try (LogDirectory directory = LogDirectory.open(dir, options);
                 LmdbLog log = LmdbLog.open(directory, FsyncPolicy.DURABLE, options, new MetricRegistry())) {

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.UUID;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.Damage;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataDirectoryException.Kind;
@@ -23,6 +22,7 @@ import org.lockstep.files.StorageOptions;
 import org.lockstep.log.order.Tail;
 import org.lockstep.metrics.OptionalFacility;
 import org.lockstep.store.StateFiles;
+import org.lockstep.store.lsm.TableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,9 +53,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     private final IoBudget ioBudget = new IoBudget();
     private String diskId;
     private volatile boolean stateOpen;
-    private volatile int featureLevel = SharedSettings.LEVEL_MIN;
-    /** Until the first {@link #markFeatureLevel}, a new directory may have no state. */
-    private volatile boolean levelKnown;
+    private volatile int featureLevel;
 
     private DataDirectory(DirectoryLock lock, String bootId, Runnable release) {
         this.lock = lock;
@@ -193,7 +191,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         try {
             Path folder = SetAside.move(held, SetAside.DAMAGED, StateFiles.list(this).toArray(new Path[0]));
             DurableFiles.syncDirectory(directory);
-            StateFiles.createBlank(this);
+            TableFiles.writeBlankManifest(this);
             GuardedFiles.deleteIfExists(directory.resolve(CONDEMNED_MARK));
             DurableFiles.syncDirectory(directory);
             LOG.error("{} is damaged and was moved to {}; this server will copy the state of another server: {}", damaged, folder,
@@ -343,9 +341,8 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     }
 
     private void format(StorageOptions options) throws IOException {
-        featureLevel = SharedSettings.LEVEL_MIN;
-        levelKnown = false;
         new DirectoryMaker(held, lock.dataLogDir(), bootId, options).make(Founding.blank());
+        featureLevel = FeatureLevelMark.read(held);
     }
 
     /** The kernel's boot id; tests that play a reboot set the system property instead. */
@@ -386,12 +383,12 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
 
     @Override
     public void markFeatureLevel(int level) {
-        if (level > featureLevel || !levelKnown) {
+        if (level > featureLevel) {
             writeMark(level);
         }
     }
 
-    @Override
+    /** The highest feature level that this directory is marked with. */
     public int featureLevel() {
         return featureLevel;
     }
@@ -400,8 +397,6 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         try {
             FeatureLevelMark.write(held, level);
             featureLevel = Math.max(featureLevel, level);
-            StateFiles.createDeferred(this);
-            levelKnown = true;
         } catch (IOException e) {
             throw unusable("cannot record the new format in " + held, e);
         }
@@ -420,7 +415,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     @Override
     public void requireStateClosed() {
         if (stateOpen) {
-            throw new IllegalStateException(stateFile() + " is open");
+            throw new IllegalStateException(manifestFile() + " is open");
         }
     }
 

@@ -16,6 +16,7 @@ import org.lockstep.log.order.DiskLog;
 import org.lockstep.log.order.Tail;
 import org.lockstep.store.StateBuild;
 import org.lockstep.store.StateFiles;
+import org.lockstep.store.lsm.TableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,9 +68,9 @@ final class DirectoryMaker {
             fillLog(draft, founding);
         }
         if (founding.content() == null) {
-            StateFiles.defer(draft);
+            TableFiles.writeBlankManifest(draft.resolve(DataFiles.MANIFEST_FILE), id);
         } else {
-            try (StateBuild build = StateFiles.build(draft, id, founding.featureLevel(), options)) {
+            try (StateBuild build = StateFiles.build(draft, id)) {
                 founding.content().writeTo(build);
             }
         }
@@ -77,7 +78,7 @@ final class DirectoryMaker {
             markReplacement(draft);
         }
         FeatureLevelMark.remove(held);
-        FeatureLevelMark.write(held, founding.featureLevel());
+        FeatureLevelMark.write(held, Math.max(FeatureLevelMark.TABLES, founding.featureLevel()));
         GuardedFiles.move(draft, directory, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(held);
         LOG.info("Formatted {} (disk {})", directory, id);

@@ -9,13 +9,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataDirectoryException.Kind;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DirectoryLock;
-import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.files.HeldFiles;
 import org.lockstep.files.LogLink;
 import org.lockstep.files.SetAside;
@@ -34,7 +32,7 @@ public final class StoppedDirectory implements AutoCloseable {
     private final Path separateLogPath;
 
     /** A log and a state in any two places. */
-    private record Located(String diskId, String bootId, Path path, Path logPath, Path stateFile, int featureLevel)
+    private record Located(String diskId, String bootId, Path path, Path logPath, Path manifestFile)
             implements DataFiles {
         @Override
         public HeldFiles heldFiles() {
@@ -178,15 +176,9 @@ public final class StoppedDirectory implements AutoCloseable {
         return Files.exists(logPath().resolve("tail.boot"));
     }
 
-    /** Describes a state file of this directory. Scratch files go to {@code scratch}. */
+    /** Describes the state of this directory whose manifest has this name. Scratch files go to {@code scratch}. */
     public DataFiles state(String fileName, Path scratch, String bootId) throws IOException {
-        return new Located(diskId(), bootId, scratch, scratch, statePath().resolve(fileName), featureLevel());
-    }
-
-    /** A quarantine removes the marks, but tables show the least level that there was. */
-    private int featureLevel() {
-        boolean hasTables = Files.exists(statePath().resolve(DataFiles.MANIFEST_FILE));
-        return Math.max(FeatureLevelMark.read(dataDir()), hasTables ? SharedSettings.LEVEL_TABLES : 0);
+        return new Located(diskId(), bootId, scratch, scratch, statePath().resolve(fileName));
     }
 
     /** Copies the log and the write-ahead files to {@code scratch}, because opening them changes them. */
@@ -195,13 +187,13 @@ public final class StoppedDirectory implements AutoCloseable {
         for (Path file : logFiles()) {
             Files.copy(file, scratch.resolve(file.getFileName()));
         }
-        return state(DataFiles.STATE_FILE, scratch, bootId);
+        return state(DataFiles.MANIFEST_FILE, scratch, bootId);
     }
 
     /** The size of the state and the log together. */
     public long sizeBytes() throws IOException {
         long bytes = 0;
-        for (Path file : StateFiles.list(state(DataFiles.STATE_FILE, statePath(), ""))) {
+        for (Path file : StateFiles.list(state(DataFiles.MANIFEST_FILE, statePath(), ""))) {
             bytes += Files.size(file);
         }
         for (Path file : logFiles()) {

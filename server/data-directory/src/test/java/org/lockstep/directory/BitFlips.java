@@ -1,5 +1,6 @@
 package org.lockstep.directory;
 
+import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -15,11 +16,11 @@ import org.lockstep.log.Fixtures;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.state.Node;
 import org.lockstep.state.StateBase.Table;
-import org.lockstep.store.legacy.LmdbState;
+import org.lockstep.store.StateStore;
 
 /**
  * Flips bits of a file, one at a time, and reads everything in it each time. Run in a JVM of its own, since LMDB could take it
- * down. Arguments: dataDir, file (log.mdb or state.mdb), seed, flips. Prints how many were detected and how many changed nothing;
+ * down. Arguments: dataDir, file (log.mdb or a table), seed, flips. Prints how many were detected and how many changed nothing;
  * fails when one led to wrong content or to an exception of another kind.
  */
 final class BitFlips {
@@ -42,11 +43,11 @@ final class BitFlips {
     private void run(Random random, int flips) throws Exception {
         Map<String, String> expected = content();
         Path file = dataDir.resolve("lockstep-3").resolve(name);
-        MetaPages meta = MetaPages.read(file);
+        MetaPages meta = name.equals("log.mdb") ? MetaPages.read(file) : null;
         byte[] sound = Files.readAllBytes(file);
         int detected = 0;
         for (int i = 0; i < flips; i++) {
-            int offset = offset(random, i, (int) meta.usedBytes(), meta.pageBytes);
+            int offset = meta == null ? random.nextInt(sound.length) : offset(random, i, (int) meta.usedBytes(), meta.pageBytes);
             int bit = random.nextInt(8);
             byte[] flipped = sound.clone();
             flipped[offset] ^= (byte) (1 << bit);
@@ -104,7 +105,7 @@ final class BitFlips {
 
     private static Map<String, String> state(DataDirectory directory) {
         Map<String, String> found = new TreeMap<>();
-        try (LmdbState state = LmdbState.open(directory, Fixtures.SMALL)) {
+        try (StateStore state = StateStore.open(directory, new MetricRegistry())) {
             found.put("mark", digest(state.mark()));
             for (Table table : Table.values()) {
                 state.forEach(table, (key, value) -> found.put(table + digest(key), digest(value)));
@@ -114,7 +115,7 @@ final class BitFlips {
         return found;
     }
 
-    private static void collect(LmdbState state, String path, Map<String, String> found) {
+    private static void collect(StateStore state, String path, Map<String, String> found) {
         Node node = state.find(path);
         found.put(path, node == null ? "none" : node.version + digest(node.data));
         state.forEachChild(path, child -> found.put(path + " > " + child, ""));

@@ -22,9 +22,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,8 +45,8 @@ import org.lockstep.log.order.LmdbLog;
 import org.lockstep.log.order.LmdbLogTest;
 import org.lockstep.state.StateBase.Table;
 import org.lockstep.store.DamagedLengths;
+import org.lockstep.store.StateStore;
 import org.lockstep.store.StoreFixtures;
-import org.lockstep.store.legacy.LmdbState;
 
 /** Files that are damaged, cut, foreign or missing: one clear line, nothing changed, never a wrong slot, never a dead JVM. */
 class DamageTest {
@@ -77,7 +79,7 @@ class DamageTest {
         return assertThrows(DataDirectoryException.class, () -> {
             try (DataDirectory directory = openDirectory(dataDir)) {
                 LmdbLog.open(directory, FsyncPolicy.DURABLE, SMALL, new MetricRegistry()).close();
-                LmdbState.open(directory, SMALL).close();
+                StateStore.open(directory, new MetricRegistry()).close();
             }
         });
     }
@@ -86,7 +88,7 @@ class DamageTest {
     private void fillState() {
         Random random = new Random(12);
         try (DataDirectory directory = openDirectory(dataDir);
-                LmdbState state = LmdbState.open(directory, SMALL)) {
+                StateStore state = StateStore.open(directory, new MetricRegistry())) {
             for (int i = 0; i < 10; i++) {
                 StoreFixtures.MapCheckpoint checkpoint = new StoreFixtures.MapCheckpoint("m" + i).node("/", StoreFixtures.node(i, null))
                         .node("/d", StoreFixtures.node(i, null)).entry(Table.SESSIONS, "s" + i, new byte[20])
@@ -112,7 +114,14 @@ class DamageTest {
     @Test
     void aFlippedBitInASmallStateIsDetectedOrHarmless() throws Exception {
         fillState();
-        flipBits("state.mdb", 800);
+        flipBits(largestTable().getFileName().toString(), 800);
+    }
+
+    private Path largestTable() throws IOException {
+        try (Stream<Path> files = Files.list(file(""))) {
+            return files.filter(each -> each.toString().endsWith(".table")).max(Comparator.comparingLong(each -> each.toFile().length()))
+                    .orElseThrow();
+        }
     }
 
     private void flipBits(String name, int flips) throws Exception {
@@ -200,32 +209,31 @@ class DamageTest {
     void aFlippedBitInANodeIsFound() throws IOException {
         byte[] data = utf8("these bytes stand in the file just once");
         try (DataDirectory directory = openDirectory(dataDir);
-                LmdbState state = LmdbState.open(directory, SMALL)) {
+                StateStore state = StateStore.open(directory, new MetricRegistry())) {
             state.write(new StoreFixtures.MapCheckpoint("m").node("/a", StoreFixtures.node(1, data)).node("/b", StoreFixtures.node(2, null)));
         }
-        long offset = find(Files.readAllBytes(file("state.mdb")), data) + 3;
-        flip(file("state.mdb"), offset);
+        Path table = largestTable();
+        long offset = find(Files.readAllBytes(table), data) + 3;
+        flip(table, offset);
         DataDirectoryException refusal = refusal();
         assertEquals(Kind.DAMAGED, refusal.kind());
-        assertTrue(refusal.getMessage().contains("state.mdb"), refusal.getMessage());
-        flip(file("state.mdb"), offset);
+        assertTrue(refusal.getMessage().contains(table.getFileName().toString()), refusal.getMessage());
+        flip(table, offset);
         try (DataDirectory directory = openDirectory(dataDir);
-                LmdbState state = LmdbState.open(directory, SMALL)) {
-            StoreFixtures.MapCheckpoint large = new StoreFixtures.MapCheckpoint("m").node("/a", StoreFixtures.node(3, data));
+                StateStore state = StateStore.open(directory, new MetricRegistry())) {
+            StoreFixtures.MapCheckpoint large = new StoreFixtures.MapCheckpoint("m").node("/a", StoreFixtures.node(3, data))
+                    .node("/aa", StoreFixtures.node(2, new byte[5000])) // ends the block
+                    .node("/b", StoreFixtures.node(2, null));
             for (int i = 0; i < 40; i++) {
                 large.node("/large" + i, StoreFixtures.node(i, new byte[1 << 20]));
             }
             state.write(large);
             assertEquals(3, state.find("/a").version);
         }
-        byte[] bytes = Files.readAllBytes(file("state.mdb"));
-        for (int at = 0; at < bytes.length - data.length; at++) {
-            if (java.util.Arrays.equals(bytes, at, at + data.length, data, 0, data.length)) {
-                flip(file("state.mdb"), at + 3);
-            }
-        }
+        table = largestTable();
+        flip(table, find(Files.readAllBytes(table), data) + 3);
         try (DataDirectory directory = openDirectory(dataDir);
-                LmdbState state = LmdbState.open(directory, SMALL)) {
+                StateStore state = StateStore.open(directory, new MetricRegistry())) {
             assertEquals(2, state.find("/b").version);
             DataDirectoryException damage = assertThrows(DataDirectoryException.class, () -> state.find("/a"));
             assertEquals(Kind.DAMAGED, damage.kind());
@@ -235,27 +243,43 @@ class DamageTest {
     @Test
     void aCutFileIsRefused() throws IOException {
         fillLog();
-        for (String name : List.of("log.mdb", "state.mdb")) {
-            byte[] whole = Files.readAllBytes(file(name));
-            MetaPages meta = MetaPages.read(file(name));
-            int used = (int) meta.usedBytes();
-            int insideRoot = (int) (meta.main.root() + 1) * 4096 - 1; // the very last page may be free, and missed by nobody
-            for (int length : new int[] {insideRoot, used / 2, 8192, 4096, 100, 1, 0}) {
-                byte[] cut = java.util.Arrays.copyOf(whole, length);
-                Files.write(file(name), cut);
-                DataDirectoryException refusal = refusal();
-                boolean tiny = length > 0 && length < 152;
-                assertEquals(tiny ? Kind.FOREIGN_FILE : Kind.DAMAGED, refusal.kind(), refusal.getMessage());
-                assertTrue(refusal.getMessage().contains(name), refusal.getMessage());
-                assertArrayEquals(cut, Files.readAllBytes(file(name)));
-            }
-            // The log's second link would bring it back.
-            Files.deleteIfExists(file("tail.keep." + Files.getAttribute(file(name), "unix:ino")));
-            Files.delete(file(name));
-            assertEquals(Kind.DAMAGED, refusal().kind());
-            assertFalse(Files.exists(file(name)), "made afresh");
-            Files.write(file(name), whole);
+        String name = "log.mdb";
+        byte[] whole = Files.readAllBytes(file(name));
+        MetaPages meta = MetaPages.read(file(name));
+        int used = (int) meta.usedBytes();
+        int insideRoot = (int) (meta.main.root() + 1) * 4096 - 1; // the very last page may be free, and missed by nobody
+        assertCutsAreRefused(name, insideRoot, used / 2, 8192, 4096, 100, 1, 0);
+        // The log's second link would bring it back.
+        Files.deleteIfExists(file("tail.keep." + Files.getAttribute(file(name), "unix:ino")));
+        assertLossIsRefused(name);
+        Files.write(file(name), whole);
+
+        fillState();
+        for (Path file : List.of(largestTable(), file("state.manifest"))) {
+            whole = Files.readAllBytes(file);
+            assertCutsAreRefused(file.getFileName().toString(), whole.length - 1, whole.length / 2, 1, 0);
+            assertLossIsRefused(file.getFileName().toString());
+            Files.write(file, whole);
         }
+    }
+
+    private void assertCutsAreRefused(String name, int... lengths) throws IOException {
+        byte[] whole = Files.readAllBytes(file(name));
+        for (int length : lengths) {
+            byte[] cut = java.util.Arrays.copyOf(whole, length);
+            Files.write(file(name), cut);
+            DataDirectoryException refusal = refusal();
+            boolean lacksHeader = name.equals("log.mdb") && length > 0 && length < 152;
+            assertEquals(lacksHeader ? Kind.FOREIGN_FILE : Kind.DAMAGED, refusal.kind(), refusal.getMessage());
+            assertTrue(refusal.getMessage().contains(name), refusal.getMessage());
+            assertArrayEquals(cut, Files.readAllBytes(file(name)));
+        }
+    }
+
+    private void assertLossIsRefused(String name) throws IOException {
+        Files.delete(file(name));
+        assertEquals(Kind.DAMAGED, refusal().kind());
+        assertFalse(Files.exists(file(name)), "made afresh");
     }
 
     @Test
@@ -265,11 +289,11 @@ class DamageTest {
         System.arraycopy(utf8("SQLite format 3\0"), 0, sqlite, 0, 16);
         byte[] random = new byte[20_000];
         new Random(3).nextBytes(random);
-        for (String name : List.of("log.mdb", "state.mdb")) {
+        for (String name : List.of("log.mdb", "state.manifest")) {
             byte[] sound = Files.readAllBytes(file(name));
             for (byte[] foreign : List.of(sqlite, random, utf8("hello"))) {
                 Files.write(file(name), foreign);
-                assertEquals(Kind.FOREIGN_FILE, refusal().kind());
+                assertEquals(name.equals("log.mdb") ? Kind.FOREIGN_FILE : Kind.DAMAGED, refusal().kind());
                 assertArrayEquals(foreign, Files.readAllBytes(file(name)));
             }
             Files.write(file(name), sound);
@@ -297,7 +321,7 @@ class DamageTest {
         Path other = dataDir.resolve("other");
         openDirectory(dataDir).close();
         openDirectory(other).close();
-        for (String name : List.of("log.mdb", "state.mdb")) {
+        for (String name : List.of("log.mdb", "state.manifest")) {
             byte[] sound = Files.readAllBytes(file(name));
             Files.copy(other.resolve("lockstep-3").resolve(name), file(name),
                     java.nio.file.StandardCopyOption.REPLACE_EXISTING);

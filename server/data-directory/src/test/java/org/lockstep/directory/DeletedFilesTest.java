@@ -305,8 +305,7 @@ class DeletedFilesTest {
     }
 
     private static StateStore openTables(DataDirectory directory) {
-        directory.markFeatureLevel(SharedSettings.LEVEL_TABLES);
-        return StateStore.open(directory, SMALL, new MetricRegistry());
+        return StateStore.open(directory, new MetricRegistry());
     }
 
     private static void writeCheckpoint(StateStore store) {
@@ -316,14 +315,14 @@ class DeletedFilesTest {
     @Test
     void onlyTheMarksOfThisReleaseAreRestored() throws IOException {
         try (DataDirectory directory = open()) {
-            directory.markFeatureLevel(SharedSettings.LEVEL_REPLICATED);
+            directory.markFeatureLevel(SharedSettings.LEVEL_OLDEST_SERVED);
             Path foreign = Files.createFile(data.resolve("lockstep-99"));
             FileCheck check = begin(directory);
             Files.delete(foreign);
-            Files.delete(data.resolve("lockstep-4"));
+            Files.delete(data.resolve("lockstep-9"));
             check.run();
             assertFalse(Files.exists(foreign));
-            assertTrue(Files.exists(data.resolve("lockstep-4")));
+            assertTrue(Files.exists(data.resolve("lockstep-9")));
         }
     }
 

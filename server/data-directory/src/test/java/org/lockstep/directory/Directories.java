@@ -6,10 +6,7 @@ import org.lockstep.log.Fixtures;
 final class Directories {
     private Directories() {}
 
-    /** A new directory gets a {@code state.mdb}. */
     static DataDirectory openDirectory(Path dataDir) {
-        DataDirectory directory = DataDirectory.open(dataDir, Fixtures.SMALL);
-        directory.markFeatureLevel(1);
-        return directory;
+        return DataDirectory.open(dataDir, Fixtures.SMALL);
     }
 }

@@ -32,7 +32,7 @@ class DirectoryReplacementTest {
             Path log = separateLog ? temp.resolve("log" + crashAfter) : data;
             String oldDisk;
             try (DataDirectory old = DataDirectory.open(data, log, StorageOptions.DEFAULT)) {
-                old.markFeatureLevel(2);
+                old.markFeatureLevel(7);
                 oldDisk = old.diskId();
             }
             UUID newDisk = UUID.randomUUID();
@@ -87,9 +87,9 @@ class DirectoryReplacementTest {
 
     private static void assertReplaced(Path data, Path log, String oldDisk, UUID newDisk) throws IOException {
         assertEquals(newDisk.toString(), diskOf(data, log));
-        assertFalse(Files.exists(data.resolve("lockstep-4")));
+        assertFalse(Files.exists(data.resolve("lockstep-9")));
         List<Path> backups = List.of(backupIn(data), backupIn(log));
-        assertTrue(Files.exists(backups.get(0).resolve("lockstep-4")));
+        assertTrue(Files.exists(backups.get(0).resolve("lockstep-9")));
         assertEquals(oldDisk, diskOf(backups.get(0), backups.get(1)));
     }
 

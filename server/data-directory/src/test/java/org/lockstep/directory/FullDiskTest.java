@@ -26,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataDirectoryException.Kind;
@@ -35,7 +34,6 @@ import org.lockstep.log.order.LmdbLog;
 import org.lockstep.log.order.LmdbLogTest;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.StoreFixtures;
-import org.lockstep.store.legacy.LmdbState;
 import org.lockstep.store.lsm.TableFiles;
 
 /** A file system of 6 MiB that fills up. Needs the right to mount one. */
@@ -69,18 +67,17 @@ class FullDiskTest {
         run("mount", "-o", "remount,size=16m", small.toString());
         int files = 10;
         try (DataDirectory directory = DataDirectory.open(small, SMALL)) {
-            directory.markFeatureLevel(SharedSettings.LEVEL_TABLES);
-            try (StateStore store = StateStore.open(directory, SMALL, new MetricRegistry())) {
+            try (StateStore store = StateStore.open(directory, new MetricRegistry())) {
                 for (int i = 0; i < files; i++) {
                     store.writeWithoutMerging(new StoreFixtures.MapCheckpoint("mark").node("/" + i, StoreFixtures.node(i, new byte[1 << 20])));
                 }
                 for (Path file : TableFiles.list(directory)) {
                     Files.delete(file);
                 }
-                store.restoreDeletedTables();
+                store.restoreDeleted();
                 assertEquals(List.of(), TableFiles.list(directory));
             }
-            try (StateStore store = StateStore.open(directory, SMALL, new MetricRegistry())) {
+            try (StateStore store = StateStore.open(directory, new MetricRegistry())) {
                 for (int i = 0; i < files; i++) {
                     assertEquals(1 << 20, store.find("/" + i).data.length);
                 }
@@ -122,7 +119,7 @@ class FullDiskTest {
     @Test
     void aCheckpointFailsWithAClearWordAndLeavesTheOneBefore() {
         try (DataDirectory directory = openDirectory(small);
-                LmdbState state = LmdbState.open(directory, SMALL)) {
+                StateStore state = StateStore.open(directory, new MetricRegistry())) {
             state.write(new StoreFixtures.MapCheckpoint("m1").node("/a", StoreFixtures.node(1, null)));
             StoreFixtures.MapCheckpoint large = new StoreFixtures.MapCheckpoint("m2").node("/a", StoreFixtures.node(2, null));
             for (int i = 0; i < 10; i++) {
@@ -130,11 +127,11 @@ class FullDiskTest {
             }
             LogFailedException failure = assertThrows(LogFailedException.class, () -> state.write(large));
             assertTrue(failure.getMessage().contains("no space left"), failure.getMessage());
-            assertEquals(failure.getMessage(),
-                    assertThrows(LogFailedException.class, () -> state.write(new StoreFixtures.MapCheckpoint("m3"))).getMessage());
+            assertEquals(failure,
+                    assertThrows(LogFailedException.class, () -> state.write(new StoreFixtures.MapCheckpoint("m3"))).getCause());
         }
         try (DataDirectory directory = openDirectory(small);
-                LmdbState state = LmdbState.open(directory, SMALL)) {
+                StateStore state = StateStore.open(directory, new MetricRegistry())) {
             assertEquals("m1", new String(state.mark()));
             assertEquals(1, state.find("/a").version);
         }

@@ -2,6 +2,7 @@ package org.lockstep.directory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,8 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.files.LmdbLibrary;
-import org.lockstep.log.Fixtures;
-import org.lockstep.store.legacy.LmdbState;
+import org.lockstep.store.StateStore;
 
 /** A server that is killed, again and again, must not fill the temporary directory with libraries. */
 @Tag("slow")
@@ -30,7 +30,7 @@ class NativeLibraryTest {
                 LmdbLibrary.load();
             }
             try (DataDirectory opened = Directories.openDirectory(Path.of(args[0]));
-                    LmdbState state = LmdbState.open(opened, Fixtures.SMALL)) {
+                    StateStore state = StateStore.open(opened, new MetricRegistry())) {
                 Runtime.getRuntime().halt(state.mark() == null ? 7 : 1); // as abrupt as a kill
             }
         }

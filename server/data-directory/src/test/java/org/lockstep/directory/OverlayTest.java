@@ -11,7 +11,6 @@ import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DiskSpace;
 
 /** The data is part of a container's image, so the first change of a file copies it to the upper layer. */
@@ -26,9 +25,7 @@ class OverlayTest {
         run("mount", "-t", "tmpfs", "tmpfs", temp.toString()); // an upper layer cannot itself be on an overlay
         try {
             Path lower = temp.resolve("lower");
-            try (DataDirectory directory = DataDirectory.open(lower, SMALL)) {
-                directory.markFeatureLevel(SharedSettings.LEVEL_TABLES);
-            }
+            DataDirectory.open(lower, SMALL).close();
             // Linux keeps the inode number of such a copy unless the file has a second name.
             Files.createLink(lower.resolve("backup"), lower.resolve(MANIFEST));
             Files.setLastModifiedTime(lower.resolve(MANIFEST), OLD);

@@ -63,7 +63,7 @@ class SeparateLogTest {
             assertTrue(Files.exists(logs.resolve("lockstep-3/tail.0")));
             assertEquals(policy.isLazy(), Files.exists(logs.resolve("lockstep-3/tail.boot")));
             assertFalse(hasAny(data.resolve("lockstep-3"), "{log,tail}.*"));
-            assertTrue(hasAny(data.resolve("lockstep-3"), "state.blank"));
+            assertTrue(hasAny(data.resolve("lockstep-3"), "state.manifest"));
         }
         try (DataDirectory directory = open(); LmdbLog log = openLog(directory, policy)) {
             assertEquals(at(1, 3), log.last());

@@ -41,13 +41,6 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyThreeClassesUseTheOldStateEngine() {
-        noClasses().that().resideOutsideOfPackage("org.lockstep.store.legacy")
-                .and().haveNameNotMatching("org\\.lockstep\\.store\\.(StateFiles|StateStore|Migration)")
-                .should().dependOnClassesThat().resideInAPackage("org.lockstep.store.legacy").check(CLASSES);
-    }
-
-    @Test
     void theConfigurationKnowsNoRoom() {
         noClasses().that().resideInAPackage("org.lockstep.server.config..").should().dependOnClassesThat()
                 .resideInAnyPackage("org.lockstep.replica..", "org.lockstep.directory..", "org.lockstep.log..", "org.lockstep.store..", "org.lockstep.files..", "org.lockstep.state..").check(CLASSES);

@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.Random;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.sim.LevelPlan;
 
 /**
@@ -53,8 +52,7 @@ public final class CrashRun implements ToLongBiFunction<Long, LevelPlan> {
         StorageMachine machine = new StorageMachine(random, plan, scratch);
         Workload workload = machine.workload;
         int firstRestoring = PROCESSES + STOPPING_PROCESSES - 1;
-        int lastProcess =
-                firstRestoring + (plan.lastLevel() >= SharedSettings.LEVEL_HISTORIES ? RESTORING_PROCESSES : 0);
+        int lastProcess = firstRestoring + RESTORING_PROCESSES;
         for (int i = 0; i <= lastProcess; i++) {
             boolean last = i == lastProcess;
             boolean mustRecover = last || i == firstRestoring; // checks the last orderly stop

@@ -116,7 +116,7 @@ public final class FileCalls {
 
     /** A state is replaced so rarely that a crash at a random point would hardly ever interrupt that. */
     private static void aimAt(Path goneName) {
-        boolean replacesState = goneName.getFileName().toString().matches("state\\.(mdb|manifest|blank)(\\.import)?");
+        boolean replacesState = goneName.getFileName().toString().matches("state\\.manifest(\\.import)?");
         scheduler.mayCrashSoon(replacesState ? 2 : 32);
     }
 

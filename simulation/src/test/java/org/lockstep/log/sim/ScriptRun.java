@@ -7,6 +7,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.LogFailedException;
+import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.GuardedFiles;
 import org.lockstep.fsync.FsyncPolicy;
@@ -45,7 +46,7 @@ public final class ScriptRun implements Consumer<String> {
             point++;
             reachedPoint = false;
             CrashRun.inScratchDirectory(scratch -> {
-                machine = new StorageMachine(new HighestDraws(), script.plan, scratch);
+                machine = new StorageMachine(new HighestDraws(), LevelPlan.NEWEST, scratch);
                 script.steps.run(this);
                 process(server -> {});
                 return machine.recoveries();
@@ -68,6 +69,26 @@ public final class ScriptRun implements Consumer<String> {
         machine.scheduler.reset(Long.MAX_VALUE, false);
         crashAtAnyPoint();
         machine.runProcess(server -> machine.scheduler.crashAt(0));
+    }
+
+    /** Starts a process on a disk that has space for only a part of what the start writes. */
+    void fillTheDiskDuringTheStart() throws IOException {
+        machine.disk.setFreeBytes((point - 1) * (point - 1) * 20L);
+        process(server -> {});
+        reachedPoint = machine.disk.ranFull();
+        machine.disk.setFreeBytes(Long.MAX_VALUE);
+    }
+
+    /** Starts a process, and makes any one fsync of its start fail. */
+    void failAnyFsyncOfTheStart() throws IOException {
+        machine.disk.failFsync(point);
+        process(server -> {});
+        reachedPoint = machine.disk.hasFailedFsync();
+        machine.disk.failFsync(Long.MAX_VALUE);
+    }
+
+    void useOldFormat() throws IOException {
+        machine.useOldFormat();
     }
 
     void deleteFiles(String glob) {

@@ -1,5 +1,6 @@
 package org.lockstep.log.sim;
 
+import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.directory.DataDirectory;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DiskSpace;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.state.AclList;
@@ -19,13 +19,11 @@ import org.lockstep.state.Node;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.store.StateFiles;
 import org.lockstep.store.StateStore;
-import org.lockstep.store.common.Store;
-import org.lockstep.store.legacy.TinyState;
 import org.lockstep.store.lsm.TableLimits;
 
 /** The real state of one server on a small disk of its own. Its merges run only when they are told to. */
 final class SmallServer implements AutoCloseable {
-    private static final StorageOptions OPTIONS = new StorageOptions(16 << 20, 16 << 10, 16 << 20, 0);
+    private static final StorageOptions OPTIONS = new StorageOptions(16 << 20, 16 << 10, 0);
     private static final TableLimits LIMITS =
             new TableLimits(2 << 10, 1 << 20, 4 << 20, 64 << 10, 512 << 10, 1 << 20, 8 << 20);
     private static final int MAX_STEPS = 10_000;
@@ -58,7 +56,6 @@ final class SmallServer implements AutoCloseable {
         scheduler = new Scheduler(random);
         attach();
         directory = DataDirectory.open(Files.createDirectory(home), OPTIONS, "boot");
-        directory.markFeatureLevel(SharedSettings.LEVEL_TABLES);
         open();
         settle();
         disk.setFreeBytes(diskBytes);
@@ -75,7 +72,7 @@ final class SmallServer implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        state = TinyState.open(directory, OPTIONS, limits, () -> nanos += TimeUnit.SECONDS.toNanos(10));
+        state = new StateStore(directory, limits, () -> nanos += TimeUnit.SECONDS.toNanos(10), new MetricRegistry());
     }
 
     void restart() {
@@ -111,7 +108,7 @@ final class SmallServer implements AutoCloseable {
     /** @param changes the new data length of each path, or null to delete it */
     void write(Map<String, Integer> changes) {
         measure();
-        for (int steps = 0; state.mergeBacklog() >= Store.WRITERS_WAIT; steps++) {
+        for (int steps = 0; state.mergeBacklog() >= StateStore.WRITERS_WAIT; steps++) {
             Violation.require(steps < MAX_STEPS, "writers wait for ever: %s", measure());
             merge(1);
         }
@@ -159,7 +156,7 @@ final class SmallServer implements AutoCloseable {
     /** Replaces the state with {@code source}. */
     void receive(byte[] header, OutgoingState source) {
         measure();
-        try (IncomingState copy = state.receive(header, OPTIONS)) {
+        try (IncomingState copy = state.receive(header)) {
             for (byte[] chunk = source.next(); chunk != null; chunk = source.next()) {
                 copy.write(chunk);
                 receivedChunks++;
@@ -168,7 +165,7 @@ final class SmallServer implements AutoCloseable {
             Violation.require(!disk.ranFull(), "a transfer has filled the disk");
         }
         state.close();
-        StateFiles.received(directory, OPTIONS).activate();
+        StateFiles.received(directory).activate();
         open();
     }
 

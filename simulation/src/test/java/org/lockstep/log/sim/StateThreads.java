@@ -1,5 +1,6 @@
 package org.lockstep.log.sim;
 
+import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import org.lockstep.directory.FileCheck;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.files.DataFiles;
+import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.log.sim.History.Transfer;
 import org.lockstep.log.sim.Scheduler.Step;
 import org.lockstep.replica.disk.Positions;
@@ -19,8 +21,9 @@ import org.lockstep.state.StateDoesNotFitException;
 import org.lockstep.store.StateFiles;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.common.ReceivedState;
-import org.lockstep.store.legacy.TinyState;
 import org.lockstep.store.lsm.TableFiles;
+import org.lockstep.store.upgrade.Conversion;
+import org.lockstep.store.upgrade.OldFiles;
 
 /** The state of one {@link StorageProcess}: its recovery, checkpoints and merges, and states from other servers. */
 final class StateThreads implements AutoCloseable {
@@ -50,12 +53,11 @@ final class StateThreads implements AutoCloseable {
 
     void recover(DataFiles opened) {
         directory = opened;
-        boolean hasState = Files.exists(directory.stateFile()) || Files.exists(directory.manifestFile());
-        Violation.require(hasState || history.view == null, "an older release would miss the state of a view");
-        Violation.require(hasState != Files.exists(directory.blankFile()), "the placeholder would hide a lost state");
         Violation.require(
-                !workload.startsWithTables() || Files.notExists(directory.stateFile()),
-                "a directory of a current ensemble has a state.mdb");
+                Files.notExists(directory.manifestFile())
+                        || FeatureLevelMark.read(directory.path().getParent()) >= FeatureLevelMark.TABLES,
+                "an older release would overlook the tables");
+        Conversion.run(directory, workload.tableLimits());
         takeReceivedState();
         if (history.isDiscarding) {
             copyIfBlank();
@@ -68,13 +70,13 @@ final class StateThreads implements AutoCloseable {
         history.state.verify(state);
         state.check();
         requireNoLeak();
-        if (Files.exists(directory.manifestFile()) && state.mark() != null && random.nextInt(10) == 0) {
+        if (state.mark() != null && random.nextInt(10) == 0) {
             discardAndCopy();
         }
     }
 
     private void open() {
-        state = TinyState.open(directory, workload.options(), workload.tableLimits(), this::nanoTime);
+        state = new StateStore(directory, workload.tableLimits(), this::nanoTime, new MetricRegistry());
     }
 
     /** As a server does whose disk has no space for two states. The copy happens to be of the same position. */
@@ -101,7 +103,7 @@ final class StateThreads implements AutoCloseable {
         requireNoLeak();
         if (isBlank) {
             List<byte[]> chunks = history.state.chunks(64 << 10);
-            try (IncomingState copy = state.receive(chunks.get(0), workload.options())) {
+            try (IncomingState copy = state.receive(chunks.get(0))) {
                 chunks.subList(1, chunks.size()).forEach(copy::write);
             } catch (StateDoesNotFitException e) {
                 throw new UncheckedIOException(new IOException("No space left for a state"));
@@ -109,7 +111,7 @@ final class StateThreads implements AutoCloseable {
         }
         close();
         if (isBlank) {
-            StateFiles.received(directory, workload.options()).activate();
+            StateFiles.received(directory).activate();
         }
         history.isDiscarding = false;
     }
@@ -121,7 +123,7 @@ final class StateThreads implements AutoCloseable {
 
     private void takeReceivedState() {
         boolean isWanted = history.received != null && history.transfer != Transfer.BEGUN;
-        try (ReceivedState found = StateFiles.received(directory, workload.options())) {
+        try (ReceivedState found = StateFiles.received(directory)) {
             if (found != null && isWanted) {
                 history.transfer = Transfer.ACTIVATING;
                 found.activate();
@@ -142,9 +144,9 @@ final class StateThreads implements AutoCloseable {
             List<Path> files = TableFiles.list(directory);
             long bytes =
                     files.stream().mapToLong(file -> file.toFile().length()).sum();
-            boolean hasTables = Files.exists(directory.manifestFile());
             Violation.require(
-                    hasTables ? bytes == state.usedBytes() && Files.notExists(directory.stateFile()) : files.isEmpty(),
+                    bytes == state.usedBytes()
+                            && OldFiles.list(directory.manifestFile()).isEmpty(),
                     "a file has leaked: %s",
                     StateFiles.list(directory).stream().map(Path::getFileName).toList());
         } catch (IOException e) {
@@ -166,12 +168,12 @@ final class StateThreads implements AutoCloseable {
         return isAhead(stable) ? new Step(() -> checkpoint(stable), false) : null;
     }
 
-    void reportFreeBytes(long bytes) {
+    private void reportFreeBytes(long bytes) {
         state.updateDiskSpace(bytes, bytes, RESERVE_BYTES, 0, 1);
     }
 
     FileCheck newFileCheck() {
-        return new FileCheck(directory, state::restoreDeletedTables, state::diskSpace);
+        return new FileCheck(directory, state::restoreDeleted, state::diskSpace);
     }
 
     /** Leaves only this much of the disk free beyond what the server keeps for itself. */
@@ -188,11 +190,7 @@ final class StateThreads implements AutoCloseable {
         Violation.require(disk.freeBytes() >= keptBytes(), "the reserve is in use");
     }
 
-    void markFeatureLevel(int level) {
-        directory.markFeatureLevel(level);
-    }
-
-    void mergeStep() {
+    private void mergeStep() {
         state.mergeStep();
         history.state.verify(state);
     }
@@ -208,7 +206,7 @@ final class StateThreads implements AutoCloseable {
     private void fetch() {
         if (pendingFetch != null) {
             pendingFetch.run();
-            Violation.require(!state.isPinned() && !state.isDamaged(), "a fetch has left a trace");
+            Violation.require(!state.isPinned() && !state.health().isDamaged(), "a fetch has left a trace");
         }
         pendingFetch = state.fetches().ofSubtree("/", 1);
     }
@@ -228,9 +226,6 @@ final class StateThreads implements AutoCloseable {
 
     /** Some processes receive another server's state, which the next process activates. */
     Step nextOnTransferThread(Position stable) {
-        if (history.received != null && workload.risesNow()) { // the migration competes with a received state.mdb
-            return new Step(() -> markFeatureLevel(workload.level()), true);
-        }
         return awaitsTransfer && isAhead(stable) ? new Step(() -> receive(stable), false) : null;
     }
 
@@ -240,7 +235,7 @@ final class StateThreads implements AutoCloseable {
         List<byte[]> chunks = history.received.chunks(1 << 10 << random.nextInt(8));
         int arriving = random.nextInt(4) == 0 ? 1 + random.nextInt(chunks.size()) : chunks.size();
         try (ReceivedState copy =
-                StateFiles.receive(directory, workload.options(), workload.tableLimits(), chunks.get(0))) {
+                StateFiles.receive(directory, workload.tableLimits(), chunks.get(0))) {
             chunks.subList(1, arriving).forEach(copy::write);
         }
         if (arriving == chunks.size()) {

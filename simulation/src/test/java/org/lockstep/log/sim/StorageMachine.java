@@ -11,11 +11,12 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.lockstep.directory.DataDirectory;
-import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DiskSpace;
+import org.lockstep.files.FeatureLevelMark;
 
 /** A data directory on a {@link VolatileDisk}, on which one process after another recovers, works and crashes. */
 final class StorageMachine {
@@ -34,8 +35,7 @@ final class StorageMachine {
         workload = new Workload(random, plan);
         disk = new VolatileDisk(random, Files.createDirectory(scratch.resolve("deleted")));
         scheduler = new Scheduler(random);
-        boolean getsTables = plan.lastLevel() >= SharedSettings.LEVEL_TABLES;
-        history = new History(new ExpectedState(getsTables && random.nextInt(3) == 0));
+        history = new History(new ExpectedState(random.nextInt(3) == 0));
         dataDir = scratch.resolve("data");
         FileCalls.attach(disk, scheduler);
         DataDirectory.open(dataDir, workload.options(), "boot-0").close();
@@ -72,6 +72,27 @@ final class StorageMachine {
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Replaces the stopped server's state, and one that it has received, with the files of an old release. */
+    void useOldFormat() throws IOException {
+        disk.fsyncAll();
+        deleteFiles("state.*");
+        try (DirectoryStream<Path> marks = Files.newDirectoryStream(dataDir, FeatureLevelMark::is)) {
+            for (Path mark : marks) {
+                disk.deleteDurably(mark);
+            }
+        }
+        Path files = dataDir.resolve(DirectoryFormat.NAME);
+        String diskId = DirectoryFormat.read(files);
+        if (history.state.position().equals(Position.START)) {
+            Files.createFile(files.resolve("state.blank"));
+        } else {
+            OldFormat.write(files.resolve("state.mdb"), diskId, history.state);
+        }
+        if (history.received != null) {
+            OldFormat.write(files.resolve("state.mdb.import"), diskId, history.received);
         }
     }
 

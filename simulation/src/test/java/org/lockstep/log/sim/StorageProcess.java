@@ -22,7 +22,6 @@ import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.LogRange;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -176,9 +175,9 @@ final class StorageProcess implements TailMedium, AutoCloseable {
         fsyncAll(log::flushAll);
     }
 
-    /** Makes all further views restores, if the feature level has them. */
+    /** Makes all further views restores. */
     void skipViews() {
-        skipsViews = workload.level() >= SharedSettings.LEVEL_HISTORIES;
+        skipsViews = true;
     }
 
     StateThreads state() {

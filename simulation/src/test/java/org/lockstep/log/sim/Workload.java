@@ -1,8 +1,5 @@
 package org.lockstep.log.sim;
 
-import static org.lockstep.ensemble.core.SharedSettings.LEVEL_MIN;
-import static org.lockstep.ensemble.core.SharedSettings.LEVEL_TABLES;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -50,7 +47,7 @@ final class Workload {
         faults = StorageFault.draw(random);
         int tailBytes = 16 << 10 << random.nextInt(3);
         int segmentBytes = 64 << 10 << random.nextInt(3);
-        options = new StorageOptions(256 << 20, tailBytes, 256 << 20, random.nextInt(2) << 16, segmentBytes);
+        options = new StorageOptions(256 << 20, tailBytes, random.nextInt(2) << 16, segmentBytes);
         thresholds = new int[] {
             0,
             segmentBytes / 512,
@@ -67,8 +64,8 @@ final class Workload {
         };
         firstPolicy = anyPolicy();
         policy = firstPolicy;
-        level = startsWithTables() || random.nextInt(4) > 0 ? plan.firstLevel() : LEVEL_MIN;
-        maxSlotsPerCheckpoint = plan.lastLevel() < LEVEL_TABLES ? Integer.MAX_VALUE : 1 << random.nextInt(8);
+        level = plan.firstLevel();
+        maxSlotsPerCheckpoint = 1 << random.nextInt(8);
         tableLimits = new TableLimits(
                 64 << random.nextInt(5),
                 512 << random.nextInt(7),
@@ -105,7 +102,7 @@ final class Workload {
         return maxSlotsPerCheckpoint;
     }
 
-    /** The policy of views at feature level 1. */
+    /** The policy of a log that has no view yet. */
     FsyncPolicy configuredPolicy() {
         return firstPolicy;
     }
@@ -134,7 +131,7 @@ final class Workload {
         return batch;
     }
 
-    /** Plenty, too little for deltas, too little for segments and merges, or nearly nothing. */
+    /** Plenty, little, too little for segments and merges, or nearly nothing. */
     long freeBytes() {
         if (!has(StorageFault.LOW_DISK)) {
             return Long.MAX_VALUE;
@@ -148,26 +145,8 @@ final class Workload {
         };
     }
 
-    boolean startsWithTables() {
-        return plan.firstLevel() >= LEVEL_TABLES;
-    }
-
-    int level() {
-        return level;
-    }
-
-    /** Whether a promise raises the feature level now, ahead of the next view. */
-    boolean risesNow() {
-        boolean rises = plan.upgrades() && level < plan.lastLevel() && random.nextInt(4) == 0;
-        level = rises ? plan.lastLevel() : level;
-        return rises;
-    }
-
     /** The view after {@code previous}, which is null for the first. It may change the policy or the feature level. */
     ViewRecord nextView(ViewRecord previous, Trim cut) {
-        if (level == LEVEL_MIN && random.nextInt(8) == 0) {
-            level = plan.firstLevel();
-        }
         if (plan.upgrades() && previous != null && random.nextInt(5) == 0) {
             level = plan.lastLevel();
         }
@@ -186,9 +165,7 @@ final class Workload {
         UUID ensemble = new UUID(7, 7);
         ViewRecord view = new ViewRecord(viewId, ensemble, members, voters, origin, source, cut);
         SharedSettings settings = SharedSettings.of(level, policy);
-        return level > LEVEL_MIN
-                ? new ViewRecord(viewId, ensemble, members, voters, origin, source, cut, view.roster(), settings)
-                : view;
+        return new ViewRecord(viewId, ensemble, members, voters, origin, source, cut, view.roster(), settings);
     }
 
     /** A restart from restored disks, with the members and settings of {@code view}. Its trim ends the base view. */

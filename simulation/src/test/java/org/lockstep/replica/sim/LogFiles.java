@@ -28,9 +28,9 @@ import org.lockstep.log.sim.ScratchDirectory;
 final class LogFiles implements TailMedium {
     /** The log takes this for the machine's boot: another one after each power loss. */
     private static final String BOOT_ID_PROPERTY = "lockstep.bootId";
-    private static final StorageOptions SIZES = new StorageOptions(64 << 20, 32 << 10, 1 << 20, 0);
+    private static final StorageOptions SIZES = new StorageOptions(64 << 20, 32 << 10, 0);
     /** Slots of 96 bytes are large, and twelve records fill a segment. */
-    private static final StorageOptions SEGMENT_SIZES = new StorageOptions(64 << 20, 32 << 10, 1 << 20, 0, 48 << 10);
+    private static final StorageOptions SEGMENT_SIZES = new StorageOptions(64 << 20, 32 << 10, 0, 48 << 10);
 
     private final FsyncPolicy policy;
     private final StorageOptions sizes;

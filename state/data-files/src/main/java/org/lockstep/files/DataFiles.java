@@ -3,14 +3,11 @@ package org.lockstep.files;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
-import org.lockstep.ensemble.core.SharedSettings;
 
 /** A data directory that this process holds, as the log and the state see it: where their files are, and whose. */
 public interface DataFiles {
     String LOG_FILE = "log.mdb";
-    String STATE_FILE = "state.mdb";
     String MANIFEST_FILE = "state.manifest";
-    String BLANK_FILE = "state.blank";
 
     /** The random name of this disk, made when the directory was. */
     String diskId();
@@ -24,25 +21,17 @@ public interface DataFiles {
     /** The directory that holds the log. */
     Path logPath();
 
-    /** The state's environment is open from now on. Only a running server's directory keeps track of that. */
+    /** The state is open from now on. Only a running server's directory keeps track of that. */
     default void stateOpened() {}
 
     /** It is open no more. */
     default void stateClosed() {}
 
-    /** Throws while the state is open: two environments of one name in a process would share a lock file. */
+    /** Throws while the state is open. */
     default void requireStateClosed() {}
 
-    /**
-     * Makes older releases refuse this directory if they cannot read data of this feature level. Comes before such data.
-     * The first call also decides the format of a new directory's state.
-     */
+    /** Makes older releases refuse this directory if they cannot read data of this feature level. Comes before such data. */
     default void markFeatureLevel(int level) {}
-
-    /** The highest feature level that this directory is marked with. Only formats up to that level may be written. */
-    default int featureLevel() {
-        return SharedSettings.LEVEL_MIN;
-    }
 
     /** The disk's id in short, for records that carry it. */
     default long shortDiskId() {
@@ -64,19 +53,9 @@ public interface DataFiles {
         return logPath().resolve("tail.boot");
     }
 
-    /** The znodes and sessions, below feature level 3. */
-    default Path stateFile() {
-        return path().resolve(STATE_FILE);
-    }
-
-    /** Lists the tables that replace {@link #stateFile}. The names of the two have the same suffix, if any. */
+    /** Lists the tables that hold the znodes and sessions. */
     default Path manifestFile() {
-        return stateFile().resolveSibling(stateFile().getFileName().toString().replace(STATE_FILE, MANIFEST_FILE));
-    }
-
-    /** Stands in for the state until the feature level, and with it the format, is known. It has the same suffix too. */
-    default Path blankFile() {
-        return stateFile().resolveSibling(stateFile().getFileName().toString().replace(STATE_FILE, BLANK_FILE));
+        return path().resolve(MANIFEST_FILE);
     }
 
     /** What the log and the state share. Offline tools have no log to yield to. */

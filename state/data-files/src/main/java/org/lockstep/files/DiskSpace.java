@@ -40,11 +40,10 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
      *
      * @param claimedBytes needed by work that cannot be refused: ending sessions, deletes, and the next merges
      * @param obsoleteBytes outdated data that merges can reclaim
-     * @param reusableBytes free space inside {@code state.mdb}
      * @param servers how many admit writes, observers included
      */
-    public record Usage(long claimedBytes, long obsoleteBytes, long reusableBytes, int servers) {
-        public static final Usage NONE = new Usage(0, 0, 0, 1);
+    public record Usage(long claimedBytes, long obsoleteBytes, int servers) {
+        public static final Usage NONE = new Usage(0, 0, 1);
     }
 
     /** Free space without a reserve or claims. */
@@ -61,11 +60,7 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
     /** The next measurement. A low disk must regain more than the reserve, or each delete would admit a write. */
     public DiskSpace next(long stateBytes, long logBytes, long reserveBytes, Usage usage) {
         DiskSpace next = new DiskSpace(stateBytes, logBytes, reserveBytes, usage, isLow);
-        long wanted = next.wantedBytes();
-        long free = next.unclaimedBytes();
-        // The log cannot use the space inside state.mdb.
-        boolean fitsInside = usage.reusableBytes() - usage.claimedBytes() >= wanted && free >= wanted / SHARES;
-        return new DiskSpace(stateBytes, logBytes, reserveBytes, usage, free < wanted && !fitsInside);
+        return new DiskSpace(stateBytes, logBytes, reserveBytes, usage, next.unclaimedBytes() < next.wantedBytes());
     }
 
     /** This measurement, corrected by a newer figure for the state's disk if that is lower. */
@@ -87,7 +82,7 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
 
     /** The space beyond {@link #leastBytes} that znodes can use, but the log cannot. */
     public long stateOnlyBytes() {
-        return stateBytes - leastBytes() + usage.reusableBytes();
+        return stateBytes - leastBytes();
     }
 
     /** The space beyond {@link #leastBytes} that the log can use, but znodes cannot. */
@@ -95,9 +90,9 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
         return logBytes - leastBytes();
     }
 
-    /** The claims on the state's disk. They use the space inside {@code state.mdb} first. */
+    /** The claims on the state's disk. */
     public long claimedBytes() {
-        return Math.max(0, usage.claimedBytes() - usage.reusableBytes());
+        return usage.claimedBytes();
     }
 
     private long unclaimedStateBytes() {

@@ -16,6 +16,12 @@ import org.lockstep.ensemble.core.SharedSettings;
  */
 @NullMarked
 public final class FeatureLevelMark {
+    /** The level that a directory needs before it gets tables, which releases up to 0.3 cannot read. */
+    public static final int TABLES = 3;
+
+    /** A directory without a mark has this level. */
+    private static final int UNMARKED = 1;
+
     private static final int NEWEST_LEVEL = SharedSettings.LEVEL_MAX;
     static final int NEWEST_FORMAT = formatOf(NEWEST_LEVEL);
 
@@ -31,7 +37,7 @@ public final class FeatureLevelMark {
 
     /** Whether {@code entry} of a data directory is such a mark. */
     public static boolean is(Path entry) {
-        for (int level = SharedSettings.LEVEL_REPLICATED; level <= NEWEST_LEVEL; level++) {
+        for (int level = UNMARKED + 1; level <= NEWEST_LEVEL; level++) {
             if (entry.equals(markOf(entry.resolveSibling(""), level))) {
                 return Files.isRegularFile(entry);
             }
@@ -42,7 +48,7 @@ public final class FeatureLevelMark {
     /** The highest level that {@code dataDir} is marked with. */
     public static int read(Path dataDir) {
         int level = NEWEST_LEVEL;
-        while (level > SharedSettings.LEVEL_MIN && !Files.isRegularFile(markOf(dataDir, level))) {
+        while (level > UNMARKED && !Files.isRegularFile(markOf(dataDir, level))) {
             level--;
         }
         return level;
@@ -60,7 +66,7 @@ public final class FeatureLevelMark {
 
     /** Removes the marks of data that is gone. */
     public static void remove(Path dataDir) throws IOException {
-        for (int level = SharedSettings.LEVEL_REPLICATED; level <= NEWEST_LEVEL; level++) {
+        for (int level = UNMARKED + 1; level <= NEWEST_LEVEL; level++) {
             if (Files.isRegularFile(markOf(dataDir, level))) {
                 Files.delete(markOf(dataDir, level));
             }

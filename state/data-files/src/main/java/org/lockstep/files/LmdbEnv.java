@@ -76,6 +76,11 @@ public final class LmdbEnv implements AutoCloseable {
         return openChecked(file, mapBytes);
     }
 
+    /** As {@link #open}, for a file that nobody writes. It changes nothing, and needs no lock file. */
+    public static LmdbEnv openReadOnly(Path file) {
+        return openChecked(file, MetaPages.read(file).usedBytes(), EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOLOCK, EnvFlags.MDB_RDONLY_ENV);
+    }
+
     /** Creates an environment in an empty file, for one thread. It has no lock file and is never fsynced. */
     public static LmdbEnv createTemporary(Path file, long mapBytes) {
         return openChecked(file, mapBytes, EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOLOCK, EnvFlags.MDB_NOSYNC);

@@ -41,8 +41,7 @@ public final class OwnFiles {
             Set.of("FORMAT", "SERVER-ID", "JOINS-ENSEMBLE", "JOINED-AN-ENSEMBLE", "LOG-IS-IN-DATALOGDIR");
 
     /** The server writes to these through open descriptors, without asking. */
-    private static final List<String> WRITTEN_IN_PLACE =
-            List.of(DataFiles.LOG_FILE, "tail.0", "tail.1", DataFiles.STATE_FILE);
+    private static final List<String> WRITTEN_IN_PLACE = List.of(DataFiles.LOG_FILE, "tail.0", "tail.1");
 
     private enum Phase {
         RUNNING,

@@ -3,11 +3,8 @@ package org.lockstep.files;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.BitSet;
-import java.util.concurrent.CancellationException;
-import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.lockstep.files.DataDirectoryException.Kind;
 import org.lockstep.files.MetaPages.Tree;
@@ -35,20 +32,8 @@ public final class TreeCheck {
     private final MetaPages meta;
     private final FilePages pages;
     private final BitSet seen;
-    private final BooleanSupplier isWanted;
     /** Null where values are not looked at. */
     private final CRC32C crc;
-    /** Null when nobody wants the entries. */
-    private final EntryVisitor visitor;
-    private final BitSet free = new BitSet();
-    private byte[] value = new byte[0];
-    private String table;
-
-    /** Receives the entries of the file's tables, after their checksums were verified. */
-    public interface EntryVisitor {
-        /** The first {@code length} bytes of {@code value} count, checksum included. Key and value are reused after the call. */
-        void entry(String table, ByteBuffer key, byte[] value, int length);
-    }
 
     /** What a walk has counted of its tree so far, and how its keys compare. */
     private static final class Count {
@@ -68,49 +53,31 @@ public final class TreeCheck {
     /** A key where it lies; null stands for no bound. */
     private record Key(ByteBuffer in, int offset, int length) {}
 
-    private TreeCheck(Path file, MetaPages meta, FilePages pages, CRC32C crc, BooleanSupplier isWanted, EntryVisitor visitor) {
-        this.visitor = visitor;
+    private TreeCheck(Path file, MetaPages meta, FilePages pages, CRC32C crc) {
         this.file = file;
         this.meta = meta;
         this.pages = pages;
         this.crc = crc;
-        this.isWanted = isWanted;
         this.seen = new BitSet((int) (meta.lastPage + 1));
     }
 
     /** Checks {@code file}, which is closed; damage is a {@link DataDirectoryException} that names the file and the page. */
     public static void check(Path file) {
-        check(file, MetaPages.read(file), null, () -> true, null);
+        check(file, null);
     }
 
-    /**
-     * As {@link #check(Path)}, for a file in whose tables every value leads with a CRC32C over its key and what follows. It may be
-     * open and written, as long as a read transaction holds the commit that {@code meta} is of.
-     *
-     * @param isWanted asked before each page
-     * @param visitor receives every entry; may be null
-     * @throws CancellationException when that says no
-     */
-    public static void checkWithValues(Path file, MetaPages meta, BooleanSupplier isWanted, EntryVisitor visitor) {
-        check(file, meta, new CRC32C(), isWanted, visitor);
+    /** As {@link #check(Path)}, for a file in whose tables every value leads with a CRC32C over its key and what follows. */
+    public static void checkWithValues(Path file) {
+        check(file, new CRC32C());
     }
 
-    /** Checks only the list of free pages, and returns them. */
-    static BitSet freePages(Path file, MetaPages meta, FilePages pages) {
-        if (meta.lastPage >= Integer.MAX_VALUE) {
-            return new BitSet();
-        }
-        TreeCheck check = new TreeCheck(file, meta, pages, null, () -> true, null);
-        check.tree(meta.free, 0, new Count(true, false));
-        return check.free;
-    }
-
-    private static void check(Path file, MetaPages meta, CRC32C crc, BooleanSupplier isWanted, EntryVisitor visitor) {
+    private static void check(Path file, CRC32C crc) {
+        MetaPages meta = MetaPages.read(file);
         if (meta.lastPage >= Integer.MAX_VALUE) {
             return;
         }
         try (FilePages pages = new FilePages(file, meta.pageBytes)) {
-            new TreeCheck(file, meta, pages, crc, isWanted, visitor).run();
+            new TreeCheck(file, meta, pages, crc).run();
         } catch (IOException | UncheckedIOException e) {
             throw new DataDirectoryException(Kind.UNUSABLE, "cannot read " + file + ": " + e.getMessage(), e);
         }
@@ -147,9 +114,6 @@ public final class TreeCheck {
 
     /** Checks the page {@code number} and all below; its keys lie in [low, high). */
     private void walk(long number, int level, int depth, Key low, Key high, Count count) {
-        if (!isWanted.getAsBoolean()) {
-            throw new CancellationException();
-        }
         claim(number);
         requireWritten(number);
         ByteBuffer in = pages.page(level, number);
@@ -162,7 +126,7 @@ public final class TreeCheck {
             throw damaged(number, "has an invalid header");
         }
         int nodes = (lower - MetaPages.PAGE_HEADER_BYTES) / 2;
-        checkNodes(file, number, in, nodes, upper, leaf);
+        checkNodes(number, in, nodes, upper, leaf);
         checkKeys(number, in, nodes, leaf, low, high, count);
         if (leaf) {
             count.leaves++;
@@ -193,13 +157,13 @@ public final class TreeCheck {
     }
 
     /** Every node lies between {@code upper} and the page's end, and together they fill that exactly. */
-    static void checkNodes(Path file, long number, ByteBuffer in, int nodes, int upper, boolean leaf) {
+    private void checkNodes(long number, ByteBuffer in, int nodes, int upper, boolean leaf) {
         int pageBytes = in.capacity();
         long filled = 0;
         for (int i = 0; i < nodes; i++) {
             int node = node(in, i);
             if (node < upper || node + NODE_HEADER_BYTES > pageBytes) {
-                throw damaged(file, pageBytes, number, "has a node out of bounds");
+                throw damaged(number, "has a node out of bounds");
             }
             long bytes = NODE_HEADER_BYTES + (in.getShort(node + 6) & 0xffff);
             if (leaf) {
@@ -207,12 +171,12 @@ public final class TreeCheck {
                 bytes += nodeFlags == NODE_BIG ? Long.BYTES : in.getInt(node) & 0xffffffffL;
             }
             if (node + bytes > pageBytes) {
-                throw damaged(file, pageBytes, number, "has a node out of bounds");
+                throw damaged(number, "has a node out of bounds");
             }
             filled += bytes + (bytes & 1);
         }
         if (filled != pageBytes - upper) {
-            throw damaged(file, pageBytes, number, "has nodes that overlap or leave a gap");
+            throw damaged(number, "has nodes that overlap or leave a gap");
         }
     }
 
@@ -259,8 +223,6 @@ public final class TreeCheck {
             if (tree.flags() != 0) {
                 throw damaged(number, "has a table with invalid flags");
             }
-            Key name = key(in, node);
-            table = StandardCharsets.UTF_8.decode(in.slice(name.offset, name.length)).toString();
             tree(tree, level + 1, new Count(false, false));
         } else if (nodeFlags == NODE_BIG) {
             long first = in.getLong(data);
@@ -298,21 +260,6 @@ public final class TreeCheck {
         if ((int) crc.getValue() != in.slice(offset, Integer.BYTES).getInt()) { // a slice is big-endian, as the values are
             throw damaged(number, "has an entry whose checksum is wrong");
         }
-        if (visitor != null) {
-            visit(number, key, in, offset, Math.toIntExact(size));
-        }
-    }
-
-    private void visit(long number, Key key, ByteBuffer in, int offset, int size) {
-        if (value.length < size) {
-            value = new byte[size];
-        }
-        if (offset + size <= meta.pageBytes) {
-            in.get(offset, value, 0, size);
-        } else {
-            pages.copy(number * meta.pageBytes + offset, value, size);
-        }
-        visitor.entry(table, key.in.slice(key.offset, key.length), value, size);
     }
 
     /** Returns the first of the pages. */
@@ -342,7 +289,6 @@ public final class TreeCheck {
         for (long i = 1; i <= length; i++) {
             long page = pages.longAt(offset + i * Long.BYTES);
             claim(page);
-            free.set((int) page);
         }
     }
 
@@ -365,10 +311,6 @@ public final class TreeCheck {
     }
 
     private DataDirectoryException damaged(long page, String what) {
-        return damaged(file, meta.pageBytes, page, what);
-    }
-
-    private static DataDirectoryException damaged(Path file, int pageBytes, long page, String what) {
-        return MetaPages.damaged(file, "page " + page + " (at byte " + page * pageBytes + ") " + what);
+        return MetaPages.damaged(file, "page " + page + " (at byte " + page * meta.pageBytes + ") " + what);
     }
 }

@@ -33,7 +33,7 @@ public record VolumeSizes(long stateBytes, long logBytes) {
             return 100;
         }
         DiskSpace.Usage usage = space.usage();
-        double stateLeft = space.stateBytes() + usage.reusableBytes() - usage.claimedBytes() - space.reserveBytes();
+        double stateLeft = space.stateBytes() - usage.claimedBytes() - space.reserveBytes();
         double logLeft = space.logBytes() - space.reserveBytes();
         double used = 1 - Math.min(stateLeft / stateBytes, logLeft / logBytes);
         return (int) Math.max(0, Math.min(99, 100 * used));

@@ -16,7 +16,7 @@ class VolumeSizesTest {
     @ParameterizedTest
     @CsvSource({"610, 100, 50", "610, 35, 75", "110, 100, 99", "109, 100, 100", "610, 9, 100"})
     void theGaugeFollowsTheFullerVolume(long freeStateBytes, long freeLogBytes, int percent) {
-        DiskSpace space = DiskSpace.UNLIMITED.next(freeStateBytes, freeLogBytes, 10, new DiskSpace.Usage(100, 0, 0, 1));
+        DiskSpace space = DiskSpace.UNLIMITED.next(freeStateBytes, freeLogBytes, 10, new DiskSpace.Usage(100, 0, 1));
         assertEquals(percent, new VolumeSizes(1000, 100).usedPercent(space));
     }
 }

@@ -1,7 +1,7 @@
 package org.lockstep.state;
 
 /**
- * Everything that changed between two freezes, to be written in one transaction together with the position it stands for.
+ * Everything that changed between two freezes, to be written atomically together with the position it stands for.
  *
  * <p>Made by {@code StateMachine.freeze} on the state machine's thread; {@link #writeTo} may then run on another thread
  * while the state machine goes on applying. Afterwards {@code StateMachine.checkpointDone} must be called on its own thread.
@@ -18,7 +18,7 @@ public interface Checkpoint {
     /** Number of changed nodes, for batch sizing and metrics. */
     int nodeCount();
 
-    /** Writes every change, each key once, nodes in no particular order. May be called again when the transaction is retried. */
+    /** Writes every change, each key once, nodes in no particular order. */
     void writeTo(Sink sink);
 
     /** What a checkpoint is written into. */

@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The durable state below the overlay, as of the last completed checkpoint. The state machine owns this interface; {@code log/}
- * implements it over LMDB, tests over a map.
+ * The durable state below the overlay, as of the last completed checkpoint. The state machine owns this interface; {@code store/}
+ * implements it over tables, tests over a map.
  *
  * <p>Calls come from the one thread that runs the state machine, but writing a checkpoint may also call {@link #find}. An answer
  * reflects every checkpoint whose {@code StateMachine.checkpointDone} has been called, and may reflect one that is about to be.

@@ -13,7 +13,7 @@ import org.lockstep.store.common.CheckedValues;
 import org.lockstep.store.common.EntrySink;
 import org.lockstep.store.common.NodeKeys;
 import org.lockstep.store.common.NodeRecords;
-import org.lockstep.store.common.StateLoader;
+import org.lockstep.store.lsm.TableLoader;
 
 /**
  * Fills a new state with a whole tree, many times faster than checkpoints would: in the order of the keys.
@@ -21,12 +21,12 @@ import org.lockstep.store.common.StateLoader;
  */
 @NullMarked
 public final class StateBuild implements AutoCloseable {
-    private final StateLoader loader;
+    private final TableLoader loader;
     private final NodeKeys keys = new NodeKeys();
     private final NodeRecords records;
 
     /** @param directory named in messages */
-    StateBuild(StateLoader loader, Path directory) {
+    StateBuild(TableLoader loader, Path directory) {
         this.loader = loader;
         records = new NodeRecords(directory);
     }
@@ -54,7 +54,8 @@ public final class StateBuild implements AutoCloseable {
         });
         tables.forEach((table, entries) -> entries.forEach(
                 (key, value) -> loader.add(EntrySink.numberOf(table), key, CheckedValues.wrap(key, value))));
-        loader.finish(rest.mark());
+        loader.complete(rest.mark(), null);
+        loader.publish();
     }
 
     /**

@@ -6,129 +6,63 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DataFiles;
-import org.lockstep.files.DurableFiles;
 import org.lockstep.files.GuardedFiles;
-import org.lockstep.files.StorageOptions;
 import org.lockstep.store.common.ReceivedState;
 import org.lockstep.store.common.StateChunks;
-import org.lockstep.store.legacy.LmdbLoader;
-import org.lockstep.store.legacy.LmdbState;
-import org.lockstep.store.legacy.StateImport;
 import org.lockstep.store.lsm.TableFiles;
 import org.lockstep.store.lsm.TableImport;
 import org.lockstep.store.lsm.TableLimits;
 import org.lockstep.store.lsm.TableLoader;
+import org.lockstep.store.upgrade.OldFiles;
 
-/** Creates, receives and moves the files of a state, in the format that the directory's feature level allows. */
+/** Creates, receives and moves the files of a state. */
 @NullMarked
 public final class StateFiles {
     private StateFiles() {}
 
-    static boolean usesTables(int featureLevel) {
-        return featureLevel >= SharedSettings.LEVEL_TABLES;
-    }
-
-    static TableLimits limits() {
+    /** The sizes of the tables for this JVM's heap. */
+    public static TableLimits limits() {
         return TableLimits.forHeap(Runtime.getRuntime().maxMemory());
     }
 
-    /** Leaves a new directory without a state, because a server learns its feature level only from its first view. */
-    public static void defer(Path directory) throws IOException {
-        DurableFiles.write(
-                directory.resolve(DataFiles.BLANK_FILE),
-                "This server has no state yet. It creates one when it knows the feature level.\n");
-    }
-
-    /** An older release ignores the placeholder, so a state beside it takes precedence. */
-    static boolean isDeferred(DataFiles directory) {
-        return Files.exists(directory.blankFile())
-                && Files.notExists(directory.stateFile())
-                && Files.notExists(directory.manifestFile());
-    }
-
-    /** Creates the state that {@link #defer} has left out, if it is still missing. The feature level must be known. */
-    public static void createDeferred(DataFiles directory) throws IOException {
-        if (isDeferred(directory)) {
-            createBlank(directory);
-        }
-        deletePlaceholder(directory);
-    }
-
-    /** A placeholder that outlives a crash would hide the loss of the state. */
-    private static void deletePlaceholder(DataFiles directory) throws IOException {
-        if (GuardedFiles.deleteIfExists(directory.blankFile())) {
-            DurableFiles.syncDirectory(directory.path());
-        }
-    }
-
-    /** Creates a blank state atomically and durably, in the format of the directory's feature level. */
-    public static void createBlank(DataFiles directory) throws IOException {
-        Path draft = Path.of(directory.stateFile() + ".new");
-        Path draftLock = Path.of(draft + "-lock");
-        GuardedFiles.deleteIfExists(draft);
-        GuardedFiles.deleteIfExists(draftLock);
-        if (usesTables(directory.featureLevel())) {
-            TableFiles.writeBlankManifest(directory);
-        } else {
-            LmdbState.format(draft, directory.diskId(), StorageOptions.DEFAULT);
-            GuardedFiles.deleteIfExists(draftLock);
-            GuardedFiles.move(draft, directory.stateFile(), StandardCopyOption.ATOMIC_MOVE);
-            DurableFiles.syncDirectory(directory.path());
-        }
-    }
-
     /** Creates a state in {@code directory} that the caller fills. */
-    public static StateBuild build(Path directory, String diskId, int featureLevel, StorageOptions options) {
-        return new StateBuild(
-                usesTables(featureLevel)
-                        ? new TableLoader(directory.resolve(DataFiles.MANIFEST_FILE), diskId, limits())
-                        : new LmdbLoader(directory.resolve(DataFiles.STATE_FILE), diskId, options),
-                directory);
+    public static StateBuild build(Path directory, String diskId) {
+        return new StateBuild(new TableLoader(directory.resolve(DataFiles.MANIFEST_FILE), diskId, limits()), directory);
     }
 
+    /** Whether the directory has a state, in any format. */
     public static boolean exists(DataFiles directory) {
         return Files.exists(mainFile(directory));
     }
 
-    /**
-     * The manifest or {@code state.mdb}, whichever holds the state or is missing, or else the placeholder of a new
-     * directory. A manifest takes precedence.
-     */
+    /** The manifest, or the file that an earlier release has in its place. */
     public static Path mainFile(DataFiles directory) {
-        if (isDeferred(directory)) {
-            return directory.blankFile();
-        }
-        boolean isLmdb = Files.exists(directory.stateFile()) || !usesTables(directory.featureLevel());
-        return isLmdb && !Files.exists(directory.manifestFile()) ? directory.stateFile() : directory.manifestFile();
+        return Objects.requireNonNullElse(OldFiles.insteadOf(directory.manifestFile()), directory.manifestFile());
     }
 
     /** All files of the state. Tables come last, because they mean nothing without the manifest. */
     public static List<Path> list(DataFiles directory) throws IOException {
-        List<Path> files = new ArrayList<>(
-                List.of(directory.stateFile(), Path.of(directory.stateFile() + "-lock"), directory.manifestFile()));
+        List<Path> files = new ArrayList<>(OldFiles.list(directory.manifestFile()));
+        files.add(directory.manifestFile());
         files.addAll(TableFiles.list(directory));
         files.removeIf(Files::notExists);
         return files;
     }
 
-    /** Deletes the files that a crash has left. The state must be closed. */
+    /** Deletes what an interrupted checkpoint, merge, import or conversion has left. The state must be closed. */
     public static void removeLeftovers(DataFiles directory) throws IOException {
-        TableFiles.removeLeftovers(directory);
-        if (!isDeferred(directory)) {
-            deletePlaceholder(directory);
+        if (TableFiles.removeLeftovers(directory)) {
+            OldFiles.delete(directory.manifestFile());
         }
     }
 
-    /** Atomically replaces a state in tables with a blank one, and frees its space. The state must be closed. */
+    /** Atomically replaces the state with a blank one, and frees its space. The state must be closed. */
     public static void discard(DataFiles directory) throws IOException {
         directory.requireStateClosed();
-        if (Files.notExists(directory.manifestFile())) {
-            throw new IllegalStateException(directory.path() + " has no state in tables");
-        }
         TableFiles.writeBlankManifest(directory);
         removeLeftovers(directory);
     }
@@ -148,34 +82,24 @@ public final class StateFiles {
      *
      * @throws StateTransferException if the header is invalid
      */
-    public static ReceivedState receive(DataFiles directory, StorageOptions options, byte[] header) {
-        return receive(directory, options, limits(), header);
+    public static ReceivedState receive(DataFiles directory, byte[] header) {
+        return receive(directory, limits(), header);
     }
 
-    /** As {@link #receive(DataFiles, StorageOptions, byte[])}, with other sizes for the tables. */
-    public static ReceivedState receive(
-            DataFiles directory, StorageOptions options, TableLimits limits, byte[] header) {
+    /** As {@link #receive(DataFiles, byte[])}, with other sizes for the tables. */
+    public static ReceivedState receive(DataFiles directory, TableLimits limits, byte[] header) {
         StateChunks.Header.decode(header);
         discardReceived(directory);
-        return openImport(directory, options, limits, header);
-    }
-
-    /** No other import may exist. */
-    static ReceivedState openImport(DataFiles directory, StorageOptions options, TableLimits limits, byte[] header) {
-        return usesTables(directory.featureLevel())
-                ? TableImport.open(directory, limits, header)
-                : StateImport.open(directory, options, header);
+        return TableImport.open(directory, limits, header);
     }
 
     /** The state that was received completely but not activated, or null. */
-    public static @Nullable ReceivedState received(DataFiles directory, StorageOptions options) {
-        ReceivedState tables = TableImport.whole(directory);
-        return tables != null ? tables : StateImport.whole(directory, options);
+    public static @Nullable ReceivedState received(DataFiles directory) {
+        return TableImport.whole(directory);
     }
 
     /** Removes a received state, which must be closed. */
     public static void discardReceived(DataFiles directory) {
-        StateImport.discard(directory);
         try {
             TableFiles.discardImport(directory);
         } catch (IOException e) {

@@ -60,7 +60,7 @@ public final class StateScrub implements AutoCloseable {
         Meters.gauge(registry, "state.scrubs", () -> completedCount);
         Meters.gauge(registry, "state.scrub.last.time.seconds", () -> TimeUnit.MILLISECONDS.toSeconds(lastEndMillis));
         Meters.gauge(registry, "state.scrub.last.duration.ms", () -> lastDurationMillis);
-        state.onSuspicion(this::suspect);
+        state.health().onSuspicion(this::suspect);
         thread = new Thread(() -> run(standBack), "lockstep-scrub");
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler((dead, e) -> listener.onFailed(e));

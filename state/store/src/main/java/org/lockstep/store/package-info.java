@@ -1,5 +1,5 @@
 /**
- * The checkpointed znodes and sessions on disk. {@code StateStore} opens them in the format that they have: tables in
- * {@code lsm} from feature level 3 on, and {@code state.mdb} in {@code legacy} before.
+ * The checkpointed znodes and sessions on disk. {@code StateStore} keeps them in the tables of {@code lsm}, and
+ * {@code upgrade} converts older formats.
  */
 package org.lockstep.store;

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.state.AclList;
 import org.lockstep.state.Fetches;
@@ -45,7 +44,7 @@ class FetchesTest {
 
     @BeforeEach
     void openColdState() throws Exception {
-        tiny = new TinyStore(temp.resolve("state"), SharedSettings.LEVEL_TABLES);
+        tiny = new TinyStore(temp.resolve("state"));
         Map<String, Node> nodes = new HashMap<>();
         nodes.put("/top", node(2, 0));
         for (String parent : List.of("/top/a", "/top/b")) {
@@ -159,7 +158,7 @@ class FetchesTest {
         fetch.run();
 
         assertNull(fetches.ofZnode("/top/b/100"));
-        assertFalse(tiny.store.isDamaged());
+        assertFalse(tiny.store.health().isDamaged());
         assertThrows(DataDirectoryException.class, () -> tiny.store.find("/top/b/100"));
     }
 

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.state.HeapShare;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.acl.Identities;
@@ -35,7 +34,7 @@ class LargeRequestsTest {
 
     @BeforeEach
     void open() throws IOException {
-        tiny = new TinyStore(temp.resolve("state"), SharedSettings.LEVEL_TABLES);
+        tiny = new TinyStore(temp.resolve("state"));
         limits = new StateMachine(tiny.store, new StateOptions(false, false, false, 1 << 20))
                 .requestLimits(10, HeapShare.UNLIMITED);
         MapCheckpoint large = new MapCheckpoint("large");

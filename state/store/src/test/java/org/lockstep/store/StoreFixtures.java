@@ -3,7 +3,6 @@ package org.lockstep.store;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.lockstep.files.StorageOptions;
 import org.lockstep.state.AclList;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Node;
@@ -11,8 +10,6 @@ import org.lockstep.state.StateBase.Table;
 
 /** What the tests of the store share. */
 public final class StoreFixtures {
-    public static final StorageOptions SMALL = new StorageOptions(64 << 20, 64 << 10, 256 << 20, 1 << 20);
-
     private StoreFixtures() {}
 
     public static Node node(int version, byte[] data) {

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.store.StoreFixtures.MapCheckpoint;
 
@@ -38,7 +37,7 @@ class TableDamageTest {
 
     @BeforeEach
     void fill() throws IOException {
-        tiny = new TinyStore(temp, SharedSettings.LEVEL_TABLES);
+        tiny = new TinyStore(temp);
         for (int i = 0; i < 8; i++) {
             tiny.store.write(model.change(random, 30, 10));
         }
@@ -111,7 +110,7 @@ class TableDamageTest {
         reader.join();
         assertFalse(answered.get());
         assertTrue(assertThrows(DataDirectoryException.class, tiny.store::check).isDamage());
-        assertTrue(tiny.store.isDamaged());
+        assertTrue(tiny.store.health().isDamaged());
     }
 
     @Test

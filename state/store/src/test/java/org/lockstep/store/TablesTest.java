@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.store.StoreFixtures.node;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,14 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.LogFailedException;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.state.Node;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.state.StateBase;
 import org.lockstep.store.StoreFixtures.MapCheckpoint;
 import org.lockstep.store.common.StateSnapshot;
 import org.lockstep.store.common.StateTransferException;
-import org.lockstep.store.common.Store;
 
 /** The state in tables: reads, merges, copies, and disk space. */
 class TablesTest {
@@ -45,9 +42,7 @@ class TablesTest {
 
     @BeforeEach
     void open() throws IOException {
-        tiny = new TinyStore(temp.resolve("state"), SharedSettings.LEVEL_TABLES);
-        assertTrue(tiny.hasTables());
-        assertFalse(Files.exists(tiny.directory.stateFile()));
+        tiny = new TinyStore(temp.resolve("state"));
     }
 
     private void fill(int checkpoints) {
@@ -115,7 +110,7 @@ class TablesTest {
             assertThrows(IllegalStateException.class, () -> snapshot.find("/a"));
             assertThrows(StateTransferException.class, export::next);
         }
-        assertFalse(tiny.store.isDamaged());
+        assertFalse(tiny.store.health().isDamaged());
     }
 
     @Tag("slow")
@@ -136,7 +131,7 @@ class TablesTest {
             assertEquals(List.of(), valueFiles());
             assertThrows(IllegalStateException.class, () -> snapshot.find("/n0"));
         }
-        assertFalse(tiny.store.isDamaged());
+        assertFalse(tiny.store.health().isDamaged());
     }
 
     @Test
@@ -150,19 +145,15 @@ class TablesTest {
     }
 
     @Test
-    void aCopyPassesThroughBothFormats() throws IOException {
-        fill(30);
-        try (TinyStore lmdb = new TinyStore(temp.resolve("lmdb"), SharedSettings.LEVEL_REPLICATED);
-                TinyStore tables = new TinyStore(temp.resolve("tables"), SharedSettings.LEVEL_TABLES)) {
-            lmdb.copyFrom(tiny.store);
-            assertFalse(lmdb.hasTables());
-            model.verify(lmdb.store);
-            for (Store source : List.of(lmdb.store, tiny.store)) {
-                tables.copyFrom(source);
-                model.verify(tables.store);
-                tables.store.check();
-                assertArrayEquals(model.mark(), tables.store.mark());
-                assertEquals(tables.gauge("state.files"), tables.files().size());
+    void aCopyReplacesTheStateAndItsFiles() throws IOException {
+        try (TinyStore copy = new TinyStore(temp.resolve("copy"))) {
+            for (int round = 0; round < 2; round++) {
+                fill(15);
+                copy.copyFrom(tiny.store);
+                model.verify(copy.store);
+                copy.store.check();
+                assertArrayEquals(model.mark(), copy.store.mark());
+                assertEquals(copy.gauge("state.files"), copy.files().size());
             }
         }
     }

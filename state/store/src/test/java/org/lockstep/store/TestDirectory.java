@@ -6,11 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DirectoryFormat;
+import org.lockstep.store.lsm.TableFiles;
 
 /** A data directory with a state but no log. */
 public final class TestDirectory implements DataFiles {
     private final Path path;
-    private volatile int featureLevel = 1;
+    private volatile int markedLevel;
     private volatile boolean stateOpen;
 
     private TestDirectory(Path path) {
@@ -23,7 +24,7 @@ public final class TestDirectory implements DataFiles {
         if (Files.notExists(directory.path)) {
             try {
                 Files.createDirectories(directory.path);
-                StateFiles.createBlank(directory);
+                TableFiles.writeBlankManifest(directory);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -70,11 +71,11 @@ public final class TestDirectory implements DataFiles {
 
     @Override
     public void markFeatureLevel(int level) {
-        featureLevel = Math.max(featureLevel, level);
+        markedLevel = Math.max(markedLevel, level);
     }
 
-    @Override
-    public int featureLevel() {
-        return featureLevel;
+    /** The highest level that this object was marked with, or 0. */
+    int markedLevel() {
+        return markedLevel;
     }
 }

@@ -1,22 +1,15 @@
 package org.lockstep.store;
 
-import static org.lockstep.store.StoreFixtures.SMALL;
-
 import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.lockstep.files.DiskSpace;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.store.common.ReceivedState;
-import org.lockstep.store.common.Store;
-import org.lockstep.store.legacy.LmdbState;
 import org.lockstep.store.lsm.TableFiles;
 import org.lockstep.store.lsm.TableLimits;
-import org.lockstep.store.lsm.TableStore;
 
 /** A store with limits so low that a few hundred znodes fill many tables, on a clock that the test moves. */
 final class TinyStore implements AutoCloseable {
@@ -28,19 +21,16 @@ final class TinyStore implements AutoCloseable {
     StateStore store;
     private MetricRegistry metrics;
 
-    TinyStore(Path dataDir, int featureLevel) throws IOException {
+    TinyStore(Path dataDir) throws IOException {
         directory = TestDirectory.open(dataDir);
-        directory.markFeatureLevel(featureLevel);
         open();
         settle();
     }
 
     void open() throws IOException {
         StateFiles.removeLeftovers(directory);
-        Supplier<Store> opener =
-                () -> hasTables() ? TableStore.open(directory, LIMITS, clock::get) : LmdbState.open(directory, SMALL);
         metrics = new MetricRegistry();
-        store = new StateStore(directory, opener, LIMITS, clock::get, metrics);
+        store = new StateStore(directory, LIMITS, clock::get, metrics);
     }
 
     void reopen() throws IOException {
@@ -61,21 +51,17 @@ final class TinyStore implements AutoCloseable {
     }
 
     /** Replaces this state with a copy of {@code source}. */
-    void copyFrom(Store source) throws IOException {
+    void copyFrom(StateStore source) throws IOException {
         try (OutgoingState from = source.export(2000, Long.MAX_VALUE);
-                ReceivedState to = StateFiles.receive(directory, SMALL, LIMITS, from.header())) {
+                ReceivedState to = StateFiles.receive(directory, LIMITS, from.header())) {
             for (byte[] chunk = from.next(); chunk != null; chunk = from.next()) {
                 to.write(chunk);
             }
         }
         close();
         StateFiles.removeLeftovers(directory);
-        StateFiles.received(directory, SMALL).activate();
+        StateFiles.received(directory).activate();
         open();
-    }
-
-    boolean hasTables() {
-        return Files.exists(directory.manifestFile());
     }
 
     long gauge(String name) {

@@ -69,9 +69,9 @@ final class ImportCommand extends Tool {
         if (ServerIds.parse(Long.toString(serverId)).isEmpty()) {
             throw usageError("--id " + serverId + " is not a valid server id.");
         }
-        if (featureLevel < SharedSettings.LEVEL_MIN || featureLevel > SharedSettings.LEVEL_MAX) {
-            throw usageError("--feature-level " + featureLevel + " is not a number from " + SharedSettings.LEVEL_MIN
-                    + " to " + SharedSettings.LEVEL_MAX + ".");
+        if (featureLevel < SharedSettings.LEVEL_OLDEST_SERVED || featureLevel > SharedSettings.LEVEL_MAX) {
+            throw usageError("--feature-level " + featureLevel + " is not a number from "
+                    + SharedSettings.LEVEL_OLDEST_SERVED + " to " + SharedSettings.LEVEL_MAX + ".");
         }
         long start = System.nanoTime();
         Path dataDir = target == null ? source : target;

@@ -241,7 +241,7 @@ class LockstepTest {
     void anImportRefusesAnUnknownFeatureLevel() {
         Result result = run("import", "--feature-level", "10", directory.toString());
         assertEquals(2, result.code(), result.out());
-        assertTrue(result.err().contains("is not a number from 1 to 9"), result.err());
+        assertTrue(result.err().contains("is not a number from 7 to 9"), result.err());
     }
 
     @Test

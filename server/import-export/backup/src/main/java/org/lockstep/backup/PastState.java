@@ -16,7 +16,6 @@ import org.lockstep.backup.Restore.Point;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.StorageOptions;
@@ -171,13 +170,12 @@ final class PastState {
 
     private <T> T replay(Path work, Outcome<T> outcome) throws IOException {
         try (DataDirectory directory = DataDirectory.open(work, StorageOptions.DEFAULT)) {
-            directory.markFeatureLevel(SharedSettings.LEVEL_TABLES); // only this release reads the scratch state
             KeptState.Head head = load(state, directory);
             if (until.timeMillis() < head.timeMillis()) {
                 throw new ZooKeeperDataException(state + " was saved at " + Moment.format(head.timeMillis())
                         + ", after the requested time; use an older backup");
             }
-            try (StateStore opened = StateStore.open(directory, StorageOptions.DEFAULT, new MetricRegistry())) {
+            try (StateStore opened = StateStore.open(directory, new MetricRegistry())) {
                 stored = opened;
                 machine = new StateMachine(opened, head.options());
                 replay = new OfflineReplay(machine, new LostWrites(), DeadlyRequests.inMemory(), opened::write);
@@ -227,7 +225,7 @@ final class PastState {
             progress.begin("loading " + state, Files.size(state));
             KeptState.Head head = KeptState.read(in, chunk -> {
                 if (into[0] == null) {
-                    into[0] = StateFiles.receive(directory, StorageOptions.DEFAULT, chunk);
+                    into[0] = StateFiles.receive(directory, chunk);
                 } else {
                     into[0].write(chunk);
                 }

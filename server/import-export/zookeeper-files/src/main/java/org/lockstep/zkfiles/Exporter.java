@@ -22,6 +22,7 @@ import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.order.LmdbLog;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.store.StateStore;
+import org.lockstep.store.upgrade.OldFiles;
 import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.recovery.Findings;
 import org.lockstep.zkfiles.recovery.Survivor;
@@ -67,11 +68,14 @@ public final class Exporter {
         if (ZooKeeperData.isIn(target, target)) {
             throw new ZooKeeperDataException(target + " already has ZooKeeper files in version-2; move them, or use another directory");
         }
-        try (DataDirectory directory = DataDirectory.open(dataDir, dataLogDir, StorageOptions.DEFAULT);
-                StateStore state = StateStore.open(directory, StorageOptions.DEFAULT, new MetricRegistry());
-                StoredTree tree = new StoredTree(state.snapshot(Long.MAX_VALUE))) {
-            if (!hasUnappliedEntries(directory, Positions.ofMark(state.mark()))) {
-                return write(tree, target, null, progress);
+        try (DataDirectory directory = DataDirectory.open(dataDir, dataLogDir, StorageOptions.DEFAULT)) {
+            if (OldFiles.insteadOf(directory.manifestFile()) == null) { // an old format is converted in the replay's copy
+                try (StateStore state = StateStore.open(directory, new MetricRegistry());
+                        StoredTree tree = new StoredTree(state.snapshot(Long.MAX_VALUE))) {
+                    if (!hasUnappliedEntries(directory, Positions.ofMark(state.mark()))) {
+                        return write(tree, target, null, progress);
+                    }
+                }
             }
         }
         return replayAndWrite(dataDir, dataLogDir, target, settings.get(), progress);
@@ -87,7 +91,7 @@ public final class Exporter {
 
     private static Result replayAndWrite(Path dataDir, Path dataLogDir, Path target, Survivor.Settings settings, Progress progress)
             throws IOException {
-        Survivor.Settings defaults = new Survivor.Settings(SharedSettings.of(SharedSettings.LEVEL_MIN, FsyncPolicy.DURABLE), List.of());
+        Survivor.Settings defaults = new Survivor.Settings(SharedSettings.of(SharedSettings.LEVEL_MAX, FsyncPolicy.DURABLE), List.of());
         Path scratch = target.resolve("export.tmp");
         DirectoryReplacement.deleteTree(scratch);
         try (StoppedDirectory source = StoppedDirectory.lock(dataDir, dataLogDir);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.FeatureLevelMark;
@@ -123,8 +124,8 @@ class RoundTripTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, state.mdb", "2, state.mdb", "3, state.manifest"})
-    void everythingComesBackAsItWas(int featureLevel, String stateFile) throws Exception {
+    @ValueSource(ints = {SharedSettings.LEVEL_OLDEST_SERVED, SharedSettings.LEVEL_MAX})
+    void everythingComesBackAsItWas(int featureLevel) throws Exception {
         Path from = snapshot(new Sample(NODES));
         ZooKeeperData read = ZooKeeperData.read(from, from, SILENT);
         assertTrue(read.hasDigest() && read.isDigestEqual());
@@ -133,7 +134,7 @@ class RoundTripTest {
         Path to = directory.resolve("to");
         new Importer(read, NEWEST.withFeatureLevel(featureLevel)).importAlone(to, directory.resolve("log"), 1, new Random(1));
         assertEquals(featureLevel, FeatureLevelMark.read(to));
-        assertTrue(Files.exists(to.resolve("lockstep-3").resolve(stateFile)));
+        assertTrue(Files.exists(to.resolve("lockstep-3").resolve("state.manifest")));
 
         Path back = directory.resolve("back");
         Exporter.Result result = Exporter.write(to, directory.resolve("log"), back, SILENT);

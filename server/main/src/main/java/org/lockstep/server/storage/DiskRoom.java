@@ -194,7 +194,7 @@ public final class DiskRoom implements WatchedDisk, AutoCloseable {
         DiskSpace before = space;
         VolumeSizes volumes = VolumeSizes.of(data);
         long reserve = reserveBytes.getAsLong();
-        if (isDefaultReserve.getAsBoolean() && store.claimsSpaceForDeletes()) {
+        if (isDefaultReserve.getAsBoolean()) {
             reserve = volumes.scaleReserve(reserve);
         }
         space = store.updateDiskSpace(FreeBytes.at(data.path()), FreeBytes.at(data.logPath()), reserve,

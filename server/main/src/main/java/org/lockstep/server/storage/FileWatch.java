@@ -74,7 +74,7 @@ public final class FileWatch implements AutoCloseable {
             Consumer<Throwable> fail,
             MetricRegistry metrics) {
         this.check = new FileCheck(
-                data, store::restoreDeletedTables, () -> hasStoppedServing ? DiskSpace.UNLIMITED : store.diskSpace());
+                data, store::restoreDeleted, () -> hasStoppedServing ? DiskSpace.UNLIMITED : store.diskSpace());
         this.restorer = data.heldFiles().restorer();
         this.deletions = deletions;
         this.ownFiles = data.heldFiles().ownFiles();

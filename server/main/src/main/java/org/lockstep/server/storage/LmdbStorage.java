@@ -16,8 +16,8 @@ import org.lockstep.directory.ServerDirectories;
 import org.lockstep.ensemble.core.MemberLog;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.files.OwnerOnly;
 import org.lockstep.files.ReserveFile;
 import org.lockstep.files.StorageOptions;
@@ -36,6 +36,7 @@ import org.lockstep.state.machine.StateMachine;
 import org.lockstep.store.StateFiles;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.common.ReceivedState;
+import org.lockstep.store.upgrade.Conversion;
 
 /** A node's storage in a {@link DataDirectory}. */
 @NullMarked
@@ -112,9 +113,15 @@ public final class LmdbStorage implements Storage {
                 : LmdbLog.open(directory, config.fsyncPolicy(), OPTIONS, metrics);
     }
 
+    /** Every use of the state begins here, so the data of an older release is converted before the first. */
+    private DataDirectory converted() {
+        Conversion.run(directory, StateFiles.limits());
+        return directory;
+    }
+
     @Override
     public StoredState openState() {
-        StateStore store = closer.add(StateStore.open(directory, OPTIONS, metrics));
+        StateStore store = closer.add(StateStore.open(converted(), metrics));
         LmdbStoredState opened = new LmdbStoredState(store, directory, liveConfig, metrics, closer);
         state = opened;
         return opened;
@@ -122,7 +129,7 @@ public final class LmdbStorage implements Storage {
 
     @Override
     public boolean testState(Predicate<StateMachine> test) {
-        try (StateStore store = StateStore.open(directory, OPTIONS, new MetricRegistry())) {
+        try (StateStore store = StateStore.open(converted(), new MetricRegistry())) {
             return test.test(LmdbStoredState.newStateMachine(store, config));
         }
     }
@@ -130,12 +137,12 @@ public final class LmdbStorage implements Storage {
     @Override
     public IncomingState importState(byte[] header, int featureLevel) {
         directory.markFeatureLevel(featureLevel);
-        return state().store().receive(header, OPTIONS);
+        return state().store().receive(header);
     }
 
     @Override
     public @Nullable Position importedPosition() {
-        imported = StateFiles.received(directory, OPTIONS);
+        imported = StateFiles.received(converted());
         return imported == null ? null : Positions.ofMark(imported.mark());
     }
 
@@ -179,10 +186,10 @@ public final class LmdbStorage implements Storage {
 
     /** Below feature level 5, an observer's log is empty, so only its state shows that it had joined an ensemble. */
     private boolean mayHaveData() {
-        if (directory.featureLevel() > SharedSettings.LEVEL_MIN || directory.setAsideCount() > 0) {
+        if (directory.featureLevel() > FeatureLevelMark.TABLES || directory.setAsideCount() > 0) {
             return true; // a blank state may have replaced a damaged or discarded one
         }
-        try (StateStore store = StateStore.open(directory, OPTIONS, new MetricRegistry())) {
+        try (StateStore store = StateStore.open(converted(), new MetricRegistry())) {
             return !Positions.ofMark(store.mark()).equals(Position.START);
         } catch (DataDirectoryException unreadable) {
             return true;

@@ -19,7 +19,7 @@ import org.lockstep.state.machine.StateMachine;
 import org.lockstep.store.StateStore;
 import org.lockstep.wire.MalformedRecordException;
 
-/** A node's stored state in LMDB, with the watcher of its free space. */
+/** A node's stored state, with the watcher of its free space. */
 @NullMarked
 public final class LmdbStoredState implements StoredState {
     private final StateStore store;
@@ -52,7 +52,7 @@ public final class LmdbStoredState implements StoredState {
         return Objects.requireNonNull(room);
     }
 
-    /** By how much the state's file may grow while it is checked, so that no client is refused because of the check. */
+    /** By how much the state's files may grow while it is checked, so that no client is refused because of the check. */
     public long scrubGrowthBytesMax() {
         return store.diskSpace().spareBytes();
     }
@@ -116,7 +116,7 @@ public final class LmdbStoredState implements StoredState {
 
     @Override
     public boolean explains(Throwable failure) {
-        return failure instanceof DataDirectoryException && store.isDamaged();
+        return failure instanceof DataDirectoryException && store.health().isDamaged();
     }
 
     @Override

@@ -19,11 +19,6 @@ record StoredCheckpoints(StateStore state, Runnable markLevel, Runnable measure)
     }
 
     @Override
-    public boolean awaitsFeatureLevel() {
-        return state.awaitsFeatureLevel();
-    }
-
-    @Override
     public long compactionBacklog() {
         return state.mergeBacklog();
     }

@@ -54,7 +54,7 @@ public final class WarmUp {
     /** The files of the scratch servers, each of which preallocates 18 MiB for its log. */
     private static final long WARM_UP_BYTES = 60 << 20;
     /** Only the running server knows what it claims of the free space. */
-    private static final DiskSpace.Usage USUAL_CLAIMS = new DiskSpace.Usage(32 << 20, 0, 0, 1);
+    private static final DiskSpace.Usage USUAL_CLAIMS = new DiskSpace.Usage(32 << 20, 0, 1);
 
     private static final String DIRECTORY_PREFIX = "lockstep-warm-up";
     private static final Duration ABANDONED_AFTER = Duration.ofMinutes(2);

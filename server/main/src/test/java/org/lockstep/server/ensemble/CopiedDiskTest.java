@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.server.ExitCode;
@@ -74,13 +73,12 @@ class CopiedDiskTest {
     }
 
     @Tag("release")
-    @ParameterizedTest
-    @ValueSource(ints = {1, 4, 5})
+    @Test
     @Tag("slow")
-    void copiesOfAnObserverFoundNoEmptyEnsembleAndCanBeRecovered(int featureLevel) throws Exception {
+    void copiesOfAnObserverFoundNoEmptyEnsembleAndCanBeRecovered() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4);
                 LogLines log = new LogLines()) {
-            ensemble.with("featureLevel", "" + featureLevel).form();
+            ensemble.form();
             ensemble.create(4, "/data");
             for (int id = 4; id >= 1; id--) {
                 ensemble.stop(id);
@@ -112,17 +110,16 @@ class CopiedDiskTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"1,state.mdb", "4,state.manifest"})
+    @Test
     @Tag("slow")
-    void aPartialCopyOfAnObserverFoundsNoEnsembleEither(int featureLevel, String missingFile) throws Exception {
+    void aPartialCopyOfAnObserverFoundsNoEnsembleEither() throws Exception {
         try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4)) {
-            ensemble.with("featureLevel", "" + featureLevel).form();
+            ensemble.form();
             ensemble.create(4, "/data");
             ensemble.stop(4);
             copy(ensemble.dataDir(4), ensemble.dataDir(5));
             Path files = ensemble.dataDir(5).resolve("lockstep-3");
-            Files.delete(files.resolve(missingFile));
+            Files.delete(files.resolve("state.manifest"));
 
             ensemble.listing(5, 5, 6, 7).start(5);
             assertTrue(Files.exists(files.resolve("REPLACES-DAMAGED")));

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.Gauge;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.StartException;
 import org.lockstep.server.serving.TestClient;
-import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 
 /** Files of one member's data directory that are damaged: it sets them aside and rejoins, without help. */
@@ -144,41 +142,6 @@ class DamagedMemberTest {
             awaitUntil(ensemble, () -> setAside(3) == 1);
             ensemble.awaitMember(3, 3);
             assertHas(ensemble, 3, "/parent/read");
-        }
-    }
-
-    /** No checksum in state.mdb is wrong, but the start stumbles: an ephemeral's session is missing. */
-    @Test
-    void aLargeStateThatHasLostASessionIsMended() throws Exception {
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3).with("minSessionTimeout", "600000")
-                .with("maxSessionTimeout", "600000").with("featureLevel", "2")) {
-            ensemble.form();
-            write(ensemble, 1, "large", LARGE_BYTES);
-            try (TestClient other = new TestClient(ensemble.clientPort(1)); TestClient owner = new TestClient(ensemble.clientPort(1))) {
-                JuteWriter create = TestClient.createBody("/ephemeral", "", 1);
-                assertEquals(0, owner.call(OpCode.CREATE, create).err());
-                assertEquals(0, other.create("/later", "").err());
-                assertHas(ensemble, 3, "/later");
-                ensemble.stop(3);
-                hideLastEntries(file(3, "state.mdb"), owner.sessionId);
-                ensemble.start(3);
-                assertEquals(1, setAside(3));
-                ensemble.awaitMember(2, 3);
-                assertHas(ensemble, 3, "/later");
-            }
-        }
-    }
-
-    /** Pages in which that session is a key seem to have one entry only: their header says at 12 where the list of entries ends. */
-    private static void hideLastEntries(Path path, long sessionId) throws IOException {
-        String all = new String(Files.readAllBytes(path), StandardCharsets.ISO_8859_1);
-        String key = "\10\0" + new String(new JuteWriter().writeLong(sessionId).toByteArray(), StandardCharsets.ISO_8859_1);
-        assertTrue(all.contains(key));
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-            for (int at = all.indexOf(key); at >= 0; at = all.indexOf(key, at + 1)) {
-                file.seek(at / PAGE_BYTES * PAGE_BYTES + 12);
-                file.write(new byte[] {18, 0});
-            }
         }
     }
 

@@ -1,7 +1,6 @@
 package org.lockstep.server.ensemble;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -85,8 +84,7 @@ class ImportedLevelTest {
 
         for (int id = 1; id <= 4; id++) {
             assertEquals(SharedSettings.LEVEL_MAX, FeatureLevelMark.read(ensemble.dataDir(id)));
-            assertFalse(hasFile(id, "state.mdb"), "server " + id);
-            // Received tables have a generation above 0, whereas migrated ones do not.
+            // Received tables have a generation above 0, whereas imported ones do not.
             assertEquals(id == 3, hasFile(id, "state.0."), "server " + id);
         }
     }
@@ -94,12 +92,11 @@ class ImportedLevelTest {
     @Tag("release")
     @Test
     void aVoterThatDoesNotImportLimitsTheLevelToo() throws Exception {
-        ensemble.with(1, "featureLevel", "2");
+        ensemble.with(1, "featureLevel", "7");
         startAll();
 
         for (int id = 1; id <= 4; id++) {
-            assertEquals(2, FeatureLevelMark.read(ensemble.dataDir(id)));
-            assertFalse(hasFile(id, "state.manifest"), "server " + id);
+            assertEquals(7, FeatureLevelMark.read(ensemble.dataDir(id)));
         }
     }
 }

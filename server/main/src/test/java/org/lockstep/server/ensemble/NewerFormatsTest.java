@@ -48,7 +48,7 @@ class NewerFormatsTest {
         try (EmbeddedEnsemble three = new EmbeddedEnsemble(directory, "no-sync", 3).patient()) {
             ensemble = three;
             // Checkpoints would let the log delete its slots.
-            three.with("checkpointMillis", "3600000").with("featureLevel", "2").form();
+            three.with("checkpointMillis", "3600000").form();
             write("/first");
             three.stop(3);
 
@@ -58,9 +58,7 @@ class NewerFormatsTest {
                     "log.mdb", "format 9", record("records", "member.view", value -> value.put(CRC_BYTES, NEWER)));
             assertRefused("log.mdb", "format 9", NewerFormatsTest::rewriteFirstSlot);
             assertRefused("tail.0", "format 0x4c545739", NewerFormatsTest::rewriteFirstWriteAheadRecord);
-            assertRefused("state.mdb", "format 9", record("meta", "counters", value -> value.putInt(CRC_BYTES, NEWER)));
-            assertRefused("state.mdb", "format 9", record("nodes", "\0", value -> value.put(CRC_BYTES, NEWER)));
-            assertRefused("state.mdb", "LMDB data format 9", NewerFormatsTest::rewriteHeaderPages);
+            assertRefused("log.mdb", "LMDB data format 9", NewerFormatsTest::rewriteHeaderPages);
 
             three.start(3);
             three.awaitView(2, 1, 2, 3);
@@ -74,9 +72,6 @@ class NewerFormatsTest {
             ensemble = three;
             three.form();
             write("/first");
-            three.await(
-                    "the state is in tables",
-                    () -> Files.notExists(three.dataDir(3).resolve("lockstep-3/state.mdb")));
             three.stop(3);
 
             assertRefused("state.manifest", "manifest format 9", NewerFormatsTest::rewriteManifest);

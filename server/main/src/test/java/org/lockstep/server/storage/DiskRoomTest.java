@@ -34,7 +34,7 @@ class DiskRoomTest {
     void aFullDiskIsReportedAndWatchedCloselyWithoutWrites() throws Exception {
         MetricRegistry metrics = new MetricRegistry();
         try (DataDirectory data = DataDirectory.open(directory, StorageOptions.DEFAULT);
-                StateStore store = StateStore.open(data, StorageOptions.DEFAULT, metrics);
+                StateStore store = StateStore.open(data, metrics);
                 DiskRoom room =
                         new DiskRoom(data, store, reserveBytes::get, () -> false, this::ephemerals, () -> 1, metrics)) {
             BlockingQueue<DiskLevel> reported = new LinkedBlockingQueue<>();

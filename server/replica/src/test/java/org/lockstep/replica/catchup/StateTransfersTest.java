@@ -46,7 +46,7 @@ class StateTransfersTest {
     @Test
     void itsReaderIsClosedWithTheIncarnationThatItBelongsTo() throws Exception {
         try (DataDirectory data = DataDirectory.open(directory, StorageOptions.DEFAULT);
-                StateStore store = StateStore.open(data, StorageOptions.DEFAULT, new MetricRegistry())) {
+                StateStore store = StateStore.open(data, new MetricRegistry())) {
             StateMachine state = new StateMachine(store, new StateOptions(false, true, true, false, true, 1 << 20));
             state.beginView(1, 0);
             store.write(state.freeze(Positions.toMark(Position.beginOf(1))));

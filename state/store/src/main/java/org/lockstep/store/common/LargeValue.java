@@ -9,7 +9,7 @@ import org.lockstep.wire.JuteWriter;
  * Refers to a znode's data that is stored apart from its record. In the znode's record, it comes before the node: a
  * format byte that no node has, and then the three fields.
  *
- * @param checksum CRC32C of the id and the data, which the entry in {@code state.mdb} also begins with
+ * @param checksum CRC32C of the id and the data
  */
 @NullMarked
 public record LargeValue(long id, int length, int checksum) {

@@ -8,7 +8,7 @@ import org.lockstep.state.Digest;
 
 /**
  * The keys of znodes: 16 bytes of the SHA-256 of the parent's path, a tag, and the name in UTF-8, so that the children of one
- * parent lie side by side. A name that would make the key longer than LMDB's 511 bytes is replaced by its first
+ * parent lie side by side. A name that would make the key longer than 511 bytes is replaced by its first
  * {@value #PREFIX_BYTES} bytes and its whole SHA-256; the value then leads with the full name. Two parents share children only if
  * their hashes collide in 128 bits. Not thread-safe; hashes of recent parents are kept.
  */
@@ -27,7 +27,6 @@ public final class NodeKeys {
     private final String[] cachedPaths = new String[CACHE_SLOTS];
     private final long[] cachedHigh = new long[CACHE_SLOTS];
     private final long[] cachedLow = new long[CACHE_SLOTS];
-    private final ByteBuffer key = ByteBuffer.allocateDirect(KEY_BYTES_MAX);
     private final byte[] bytes = new byte[KEY_BYTES_MAX];
     private int length;
     private byte[] longName;
@@ -126,12 +125,7 @@ public final class NodeKeys {
         return length;
     }
 
-    /** The key for LMDB; the buffer is this object's. */
-    public ByteBuffer buffer() {
-        return key.clear().put(bytes, 0, length).flip();
-    }
-
-    /** How the key compares with {@code found} in LMDB's order. */
+    /** How the key compares with {@code found} in the tables' order. */
     public int compareTo(byte[] found) {
         return Arrays.compareUnsigned(bytes, 0, length, found, 0, found.length);
     }
@@ -145,19 +139,6 @@ public final class NodeKeys {
     /** The full name in UTF-8 when the key holds only its hash; else null. */
     public byte[] longName() {
         return longName;
-    }
-
-    /** True when {@code found} is the key of a child, {@code parent} being the prefix that {@link #setChildrenOf} made. */
-    public static boolean isBelow(byte[] parent, ByteBuffer found) {
-        if (found.remaining() <= parent.length) {
-            return false;
-        }
-        for (int i = 0; i < parent.length; i++) {
-            if (found.get(i) != parent[i]) {
-                return false;
-            }
-        }
-        return true;
     }
 
     public static boolean isHashed(ByteBuffer found) {

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 import java.util.zip.CRC32C;
 import org.lockstep.files.DataDirectoryException;
@@ -39,16 +38,6 @@ public final class NodeRecords {
         this.file = file;
     }
 
-    /**
-     * Stores {@code node} under the current key. Its data is copied once, straight into the buffer that {@code reserve} gives.
-     *
-     * @param apart where the data is stored instead; null to store it here
-     */
-    public void put(NodeKeys keys, Node node, LargeValue apart, IntFunction<ByteBuffer> reserve) {
-        byte[] data = encodeHead(keys, node, apart);
-        reserve.apply(out.length() + data.length).put(out.array(), 0, out.length()).put(data);
-    }
-
     /** Writes everything before the node's data into {@link #out}, and returns the data. */
     private byte[] encodeHead(NodeKeys keys, Node node, LargeValue apart) {
         out.reset();
@@ -65,13 +54,11 @@ public final class NodeRecords {
         return data;
     }
 
-    /** As {@link #encode}, but the caller owns the result. */
-    public byte[] encodeToArray(NodeKeys keys, Node node) {
-        byte[] data = encodeHead(keys, node, null);
-        return out.writeRaw(data, 0, data.length).toByteArray();
-    }
-
-    /** The value of {@code node} under {@code keys}' current key; valid until the next call. {@code apart} as for {@link #put}. */
+    /**
+     * The value of {@code node} under {@code keys}' current key; valid until the next call.
+     *
+     * @param apart where the data is stored instead; null to store it here
+     */
     public ByteBuffer encode(NodeKeys keys, Node node, LargeValue apart) {
         byte[] data = encodeHead(keys, node, apart);
         out.writeRaw(data, 0, data.length);
@@ -199,16 +186,8 @@ public final class NodeRecords {
         }
     }
 
-    /** Stands for this key together with this value, of which only the stored checksum is read. The buffers as for {@link #verify}. */
-    public long fingerprint(ByteBuffer key, ByteBuffer value) {
-        crc.reset();
-        crc.update(key);
-        key.rewind();
-        return crc.getValue() << Integer.SIZE | Integer.toUnsignedLong(value.getInt(0));
-    }
-
     /** The full name in the value under a hashed key. */
-    public String longName(ByteBuffer value) {
+    private String longName(ByteBuffer value) {
         int length = value.remaining() < CRC_BYTES + Integer.BYTES ? -1 : value.getInt(CRC_BYTES);
         if (length < 0 || length > value.remaining() - CRC_BYTES - Integer.BYTES) {
             throw damaged("a long name is truncated");

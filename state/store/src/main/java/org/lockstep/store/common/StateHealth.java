@@ -3,7 +3,6 @@ package org.lockstep.store.common;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataDirectoryException;
@@ -14,17 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether an open state has been checked or found damaged, in either format. Any thread.
+ * Whether an open state has been checked or found damaged. Any thread.
  *
- * <p>The length of a file counts the processes in a row that have died with a state that was not checked yet. A
- * damaged page can take LMDB, and the process with it, down before the check comes to it; that must not go on for
- * ever. Never flushed: what a power loss forgets of it costs one more attempt.
+ * <p>A file marks a damaged state, so that the next start checks it before it serves. The file is never fsynced.
  */
 @NullMarked
 public final class StateHealth {
     private static final Logger LOG = LoggerFactory.getLogger(StateHealth.class);
-    /** One death may have any reason, and the start behind it is to be quick. */
-    private static final int DEATHS_MAX = 2;
+    /** Earlier releases left a shorter file for a state that was merely not checked yet. */
+    private static final int MARK_BYTES = 2;
 
     private final Path file;
     private volatile Consumer<DataDirectoryException> damageListener = damage -> {};
@@ -38,24 +35,21 @@ public final class StateHealth {
 
     /** Whether the state is to be checked before it is used. */
     public boolean isSuspect() {
-        return file.toFile().length() >= DEATHS_MAX;
-    }
-
-    /** This process counts as dead until {@link #clearMark}. */
-    public void markUnchecked() {
-        add(1);
+        return file.toFile().length() >= MARK_BYTES;
     }
 
     /** Damage was found: the next start is not to serve from that file first. */
     public void reportDamage(DataDirectoryException damage) {
         damaged = true;
-        if (!isSuspect()) {
-            add(DEATHS_MAX);
+        try {
+            GuardedFiles.run(file, () -> Files.write(OwnerOnly.ensureFile(file), new byte[MARK_BYTES]));
+        } catch (IOException e) {
+            LOG.warn("Cannot write {}: {}", file, e.toString());
         }
         damageListener.accept(damage);
     }
 
-    void reportSuspicion(Throwable symptom) {
+    public void reportSuspicion(Throwable symptom) {
         suspicionListener.accept(symptom);
     }
 
@@ -81,15 +75,6 @@ public final class StateHealth {
 
     public void setChecked(boolean value) {
         checked = value;
-    }
-
-    private void add(int deaths) {
-        try {
-            GuardedFiles.run(
-                    file, () -> Files.write(OwnerOnly.ensureFile(file), new byte[deaths], StandardOpenOption.APPEND));
-        } catch (IOException e) {
-            LOG.warn("Cannot write {}: {}", file, e.toString());
-        }
     }
 
     /** The next start need not check first, unless damage has been found. */

@@ -62,7 +62,6 @@ final class CheckpointRuns {
 
     private List<Change> collect(Checkpoint checkpoint) {
         List<Change> changes = new ArrayList<>(checkpoint.nodeCount());
-        boolean isComplete = versions.manifest() != null; // a migration may not have copied an updated znode yet
         checkpoint.writeTo(new Checkpoint.Sink() {
             @Override
             public void node(String path, @Nullable Node node) {
@@ -71,7 +70,7 @@ final class CheckpointRuns {
 
             @Override
             public void update(String path, Node node) {
-                changes.add(new Change(Keys.of(keys.set(path)), path, node, null, isComplete));
+                changes.add(new Change(Keys.of(keys.set(path)), path, node, null, true));
             }
 
             @Override

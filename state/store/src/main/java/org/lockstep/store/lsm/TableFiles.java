@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DurableFiles;
+import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.files.GuardedFiles;
 
 /** The tables and manifests in a data directory, as files. */
@@ -18,7 +19,8 @@ import org.lockstep.files.GuardedFiles;
 public final class TableFiles {
     private TableFiles() {}
 
-    static Path importManifest(DataFiles directory) {
+    /** The manifest of a state that was received completely, but is not in use yet. */
+    public static Path importManifest(DataFiles directory) {
         return directory.manifestFile().resolveSibling(DataFiles.MANIFEST_FILE + ".import");
     }
 
@@ -40,8 +42,14 @@ public final class TableFiles {
 
     /** Atomically and durably makes the directory's state one without tables. */
     public static void writeBlankManifest(DataFiles directory) throws IOException {
-        TableNames names = new TableNames(parentOf(directory), TableNames.FIRST_GENERATION);
-        Manifest.write(directory.manifestFile(), directory.diskId(), names, 1, Version.EMPTY);
+        directory.markFeatureLevel(FeatureLevelMark.TABLES);
+        writeBlankManifest(directory.manifestFile(), directory.diskId());
+    }
+
+    /** The same in a directory that is not in use yet. The caller marks it. */
+    public static void writeBlankManifest(Path manifest, String diskId) throws IOException {
+        TableNames names = new TableNames(manifest.resolveSibling(""), TableNames.FIRST_GENERATION);
+        Manifest.write(manifest, diskId, names, 1, Version.EMPTY);
     }
 
     /** The state's tables and value files, even if its manifest is damaged, but not those of a complete import. */
@@ -80,37 +88,26 @@ public final class TableFiles {
     }
 
     /**
-     * Deletes what an interrupted checkpoint, merge, import or migration has left. The state must be closed. Nothing is
-     * deleted from a state that looks damaged.
+     * Deletes the tables that no manifest lists. The state must be closed.
+     *
+     * @return false if the state looks damaged; nothing is deleted then
      */
-    public static void removeLeftovers(DataFiles directory) throws IOException {
+    public static boolean removeLeftovers(DataFiles directory) throws IOException {
         DurableFiles.syncDirectory(parentOf(directory)); // the last rename may not be durable yet
-        boolean hasManifest = Files.exists(directory.manifestFile());
-        Set<Path> used = Set.of();
-        if (hasManifest) {
-            try {
-                used = Manifest.read(directory.manifestFile()).paths();
-            } catch (DataDirectoryException e) {
-                return; // opening the state reports it
-            }
+        Set<Path> used;
+        try {
+            used = Manifest.read(directory.manifestFile()).paths();
+        } catch (DataDirectoryException e) {
+            return false; // opening the state reports it
         }
-        if (hasManifest ? !used.stream().allMatch(Files::exists) : !Files.exists(directory.stateFile())) {
-            return;
+        if (!used.stream().allMatch(Files::exists)) {
+            return false;
         }
-        Set<Path> imported = listedIn(importManifest(directory));
-        for (Path file : TableNames.list(parentOf(directory))) {
-            if (!used.contains(file) && !imported.contains(file)) {
+        for (Path file : list(directory)) {
+            if (!used.contains(file)) {
                 GuardedFiles.deleteIfExists(file);
             }
         }
-        if (hasManifest) {
-            deleteLmdbState(directory);
-        }
-    }
-
-    /** Deletes {@code state.mdb}, which a manifest has replaced. */
-    public static void deleteLmdbState(DataFiles directory) throws IOException {
-        GuardedFiles.deleteIfExists(directory.stateFile());
-        GuardedFiles.deleteIfExists(Path.of(directory.stateFile() + "-lock"));
+        return true;
     }
 }

@@ -35,12 +35,7 @@ public final class TableImport implements ReceivedState {
         ChunkReader chunks = new ChunkReader(headerBytes);
         TableImport begun = new TableImport(directory, chunks.header().mark());
         begun.chunks = chunks;
-        begun.loader = new TableLoader(
-                TableFiles.importManifest(directory),
-                directory.diskId(),
-                TableFiles.unusedGeneration(directory),
-                limits,
-                directory.ioBudget());
+        begun.loader = TableLoader.forImport(directory, limits);
         return begun;
     }
 
@@ -64,7 +59,8 @@ public final class TableImport implements ReceivedState {
             throw new StateTransferException("received a state chunk after the last one");
         }
         if (!chunks.read(chunk, loader)) {
-            loader.finish(mark);
+            loader.complete(mark, null);
+            loader.publish();
             close();
             chunks = null;
         }

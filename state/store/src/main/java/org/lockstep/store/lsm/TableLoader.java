@@ -6,21 +6,24 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.lockstep.files.DataFiles;
 import org.lockstep.files.IoBudget;
 import org.lockstep.files.LmdbEnv;
+import org.lockstep.state.tables.ContentCheck;
 import org.lockstep.store.common.CheckedValues;
+import org.lockstep.store.common.EntrySink;
 import org.lockstep.store.common.LargeValue;
 import org.lockstep.store.common.NodeRecords;
-import org.lockstep.store.common.StateLoader;
 import org.lockstep.store.common.StateTransferException;
 import org.lockstep.store.table.Block;
 import org.lockstep.store.table.Pacing;
 import org.lockstep.store.table.Table;
 import org.lockstep.store.table.TableWriter;
 
-/** Writes a whole state straight into the base. Closing it unfinished deletes its files. */
+/** Writes a whole state straight into the base. Closing it unpublished deletes its files. */
 @NullMarked
-public final class TableLoader implements StateLoader {
+public final class TableLoader implements EntrySink, AutoCloseable {
     private final Path manifest;
     private final Versions versions;
     private final NodeRecords records;
@@ -39,7 +42,17 @@ public final class TableLoader implements StateLoader {
         this(manifest, diskId, TableNames.FIRST_GENERATION, limits, new IoBudget());
     }
 
-    TableLoader(Path manifest, String diskId, int generation, TableLimits limits, IoBudget budget) {
+    /** For a state that is received beside the directory's own. No other import may exist. */
+    public static TableLoader forImport(DataFiles directory, TableLimits limits) {
+        return new TableLoader(
+                TableFiles.importManifest(directory),
+                directory.diskId(),
+                TableFiles.unusedGeneration(directory),
+                limits,
+                directory.ioBudget());
+    }
+
+    private TableLoader(Path manifest, String diskId, int generation, TableLimits limits, IoBudget budget) {
         this.manifest = manifest;
         versions = new Versions(diskId, new TableNames(manifest.resolveSibling(""), generation), limits);
         records = new NodeRecords(manifest);
@@ -81,18 +94,32 @@ public final class TableLoader implements StateLoader {
         tableBytes = versions.limits().tableBytes(versions.current().tableBytes());
     }
 
-    @Override
-    public void finish(byte[] mark) {
+    /** Writes and fsyncs the rest of the files. They count only after {@link #publish}. */
+    public void complete(byte[] mark, byte @Nullable [] contentDigest) {
         try {
             endRange();
-            versions.commit(new Version(mark, null, entries, List.copyOf(ranges), List.of(), values.finish()));
-            versions.publish(manifest);
+            versions.commit(new Version(mark, contentDigest, entries, List.copyOf(ranges), List.of(), values.finish()));
         } catch (IOException e) {
             throw failed(e);
         }
     }
 
-    @Override
+    /** Reads the complete files back as a scrub does. */
+    public ContentCheck.Result check() {
+        VersionCheck check = new VersionCheck(versions.current(), manifest, pacing);
+        ContentCheck.Result result = null;
+        while (result == null) {
+            result = check.step(versions.limits().stepBytes());
+        }
+        return result;
+    }
+
+    /** Writes the manifest of the complete files. */
+    public void publish() {
+        versions.publish(manifest);
+    }
+
+    /** Reads the znodes of the complete state back, verifies their checksums and counts them. */
     public long verify() {
         byte[] prefix = {ZNODES};
         Scan scan = new Scan(versions.current(), prefix, prefix, null);

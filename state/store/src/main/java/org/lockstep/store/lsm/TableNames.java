@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record TableNames(Path directory, int generation) {
-    /** The generation of a state that was created or migrated here. Received states have higher ones. */
+    /** The generation of a state that was created or converted here. Received states have higher ones. */
     static final int FIRST_GENERATION = 0;
 
     private static final Pattern NAME = Pattern.compile("state\\.([0-9]{1,9})\\.[0-9]+\\.(table|values)");

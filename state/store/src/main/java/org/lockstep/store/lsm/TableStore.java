@@ -23,6 +23,7 @@ import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Fetches;
 import org.lockstep.state.Node;
 import org.lockstep.state.OutgoingState;
+import org.lockstep.state.StateBase;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.tables.ContentCheck;
 import org.lockstep.store.common.NodeKeys;
@@ -31,15 +32,22 @@ import org.lockstep.store.common.StateChunks;
 import org.lockstep.store.common.StateHealth;
 import org.lockstep.store.common.StateSnapshot;
 import org.lockstep.store.common.StateTransferException;
-import org.lockstep.store.common.Store;
 import org.lockstep.store.table.BlockSizes;
 import org.lockstep.store.table.Lookup;
 import org.lockstep.store.table.Pacing;
 import org.lockstep.store.table.Table;
 
-/** The state in tables that are written once. {@link Version} describes their structure. */
+/**
+ * The state in tables that are written once. {@link Version} describes their structure.
+ *
+ * <p>The methods of {@link StateBase} belong to the state machine's thread. Writing and merging belong to one other
+ * thread. The rest may be called from any thread.
+ */
 @NullMarked
-public final class TableStore implements Store {
+public abstract class TableStore implements StateBase, AutoCloseable {
+    /** The {@link #mergeBacklog} at which no further write is admitted. */
+    public static final long WRITERS_WAIT = Integer.MAX_VALUE;
+
     /** Up to this size, every byte is checked before the state is used. Larger states are checked as they are read. */
     private static final long CHECKED_BYTES_MAX = 32 << 20;
 
@@ -69,10 +77,20 @@ public final class TableStore implements Store {
         void run() throws IOException;
     }
 
-    private TableStore(DataFiles directory, Versions versions, LongSupplier nanoTime) {
+    /**
+     * Opens the state that the directory's manifest lists.
+     *
+     * @throws DataDirectoryException if it is missing, foreign or damaged
+     */
+    @SuppressWarnings("this-escape") // no method that a subclass overrides is called
+    protected TableStore(DataFiles directory, TableLimits limits, LongSupplier nanoTime) {
+        Manifest manifest = Manifest.read(directory.manifestFile());
+        if (!manifest.diskId().equals(directory.diskId())) {
+            throw DataDirectoryException.foreignFile(directory.manifestFile());
+        }
         this.directory = directory;
-        this.restorer = directory.heldFiles().restorer();
-        this.versions = versions;
+        restorer = directory.heldFiles().restorer();
+        versions = new Versions(directory.manifestFile(), manifest, limits);
         health = new StateHealth(directory);
         writerRecords = newRecords();
         IoBudget budget = directory.ioBudget();
@@ -86,40 +104,12 @@ public final class TableStore implements Store {
                 reader,
                 () -> new ZnodeReader(newRecords(), urgent, (group, marks) -> {}),
                 () -> versions.pin(() -> Long.MAX_VALUE, false));
-    }
-
-    /**
-     * Opens the state that the directory's manifest lists.
-     *
-     * @throws DataDirectoryException if it is missing, foreign or damaged
-     */
-    public static TableStore open(DataFiles directory, TableLimits limits, LongSupplier nanoTime) {
-        Manifest manifest = Manifest.read(directory.manifestFile());
-        if (!manifest.diskId().equals(directory.diskId())) {
-            throw DataDirectoryException.foreignFile(directory.manifestFile());
-        }
-        TableStore store =
-                new TableStore(directory, new Versions(directory.manifestFile(), manifest, limits), nanoTime);
         try {
-            store.checkAtStart();
+            checkAtStart();
         } catch (RuntimeException e) {
-            store.close();
+            closeFiles();
             throw e;
         }
-        return store;
-    }
-
-    /** An empty state that is not stored until {@link #publish}. */
-    static TableStore create(DataFiles directory, TableLimits limits, LongSupplier nanoTime) {
-        TableNames names = new TableNames(directory.path(), TableNames.FIRST_GENERATION);
-        return new TableStore(directory, new Versions(directory.diskId(), names, limits), nanoTime);
-    }
-
-    /** An empty state without files, for reading only. */
-    public static Store blank(DataFiles directory, TableLimits limits, LongSupplier nanoTime) {
-        TableStore blank = create(directory, limits, nanoTime);
-        blank.health.setChecked(true);
-        return blank;
     }
 
     private void checkAtStart() {
@@ -137,16 +127,8 @@ public final class TableStore implements Store {
         return new NodeRecords(directory.manifestFile());
     }
 
-    VersionCheck newCheck(Version version) {
+    private VersionCheck newCheck(Version version) {
         return new VersionCheck(version, directory.manifestFile(), background);
-    }
-
-    Versions versions() {
-        return versions;
-    }
-
-    RunWriter newRun(int maxChanges) {
-        return new RunWriter(versions, writerLookup, writerRecords, maxChanges, background);
     }
 
     /** The reported figure can be a second old, and merges write a lot in that time. */
@@ -154,7 +136,7 @@ public final class TableStore implements Store {
         return diskSpace.atMost(FreeBytes.at(versions.directory()));
     }
 
-    @Override
+    /** The mark of the last checkpoint; null before the first. */
     public byte @Nullable [] mark() {
         return versions.current().mark();
     }
@@ -219,13 +201,25 @@ public final class TableStore implements Store {
         }
     }
 
-    @Override
+    /**
+     * Writes {@code checkpoint} atomically and durably.
+     *
+     * @throws LogFailedException if the disk fails; the process must then stop
+     */
     public void writeWithoutMerging(Checkpoint checkpoint) {
         modify("write a checkpoint to", () -> merger.added(checkpoints.write(checkpoint)));
         mergeDue = true;
     }
 
-    @Override
+    /** Writes {@code checkpoint}, and does all background work that is due. */
+    public void write(Checkpoint checkpoint) {
+        writeWithoutMerging(checkpoint);
+        while (isMergeDue()) {
+            mergeStep();
+        }
+    }
+
+    /** Does a short step of background work. It fails as a checkpoint does. */
     public void mergeStep() {
         modify("merge the tables in", () -> mergeDue = merger.step());
     }
@@ -259,24 +253,18 @@ public final class TableStore implements Store {
         versions.restoreDeleted(restorer);
     }
 
-    /** Makes a state from {@link #create}, which has been checked, the directory's own. */
-    void publish() {
-        modify("write a manifest to", () -> versions.publish(directory.manifestFile()));
-        health.setChecked(true);
-    }
-
-    @Override
+    /** Whether {@link #mergeStep} may have something to do. */
     public boolean isMergeDue() {
         return mergeDue;
     }
 
-    @Override
+    /** How far merges have fallen behind, as a number of small updates. Writers are slowed accordingly. */
     public long mergeBacklog() {
         long owedBytes = merger.owedBytes();
         return owedBytes >= diskSpace.changeBytesMax() ? WRITERS_WAIT : owedBytes / StateMachine.MIN_CHANGE_BYTES;
     }
 
-    @Override
+    /** The number of stored updates that are not merged yet. */
     public long unmergedEntries() {
         return versions.current().sumOfRuns(run -> run.table().entries());
     }
@@ -310,14 +298,18 @@ public final class TableStore implements Store {
         return new PinnedReader(pin, this::report, aborted);
     }
 
-    @Override
+    /**
+     * A view of the last checkpoint.
+     *
+     * @param growthBytesMax how much disk space it may keep from being reused before it is aborted
+     */
     public StateSnapshot snapshot(long growthBytesMax) {
         return new TableSnapshot(
                 pin(growthBytesMax, true, IllegalStateException::new),
                 new ZnodeReader(newRecords(), background, (group, marks) -> {}));
     }
 
-    @Override
+    /** The last checkpoint in {@link StateChunks}; null before the first. The limit is that of {@link #snapshot}. */
     public @Nullable OutgoingState export(int chunkBytes, long growthBytesMax) {
         PinnedReader pinned = pin(growthBytesMax, true, StateTransferException::new);
         Version version = pinned.version();
@@ -330,12 +322,18 @@ public final class TableStore implements Store {
         return new TableExport(pinned, header, newRecords(), chunkBytes, background);
     }
 
-    @Override
+    /** Whether a snapshot, export or check is open. */
     public boolean isPinned() {
         return versions.isPinned();
     }
 
-    @Override
+    /**
+     * Checks all of the last checkpoint, while others read and write.
+     *
+     * @param growthBytesMax as for {@link #snapshot}
+     * @return null if it was aborted, or is no longer wanted
+     * @throws DataDirectoryException if the state is damaged
+     */
     public ContentCheck.@Nullable Result check(long growthBytesMax, BooleanSupplier isWanted) {
         try (PinnedReader pinned = pin(growthBytesMax, false, CancellationException::new)) {
             pinned.read(version -> {
@@ -360,44 +358,55 @@ public final class TableStore implements Store {
         }
     }
 
+    /** Checks the state now, and treats a wrong content digest as damage. */
+    public void check() {
+        ContentCheck.Result content = check(Long.MAX_VALUE, () -> true);
+        if (content != null && content.mismatch()) {
+            throw reportContentMismatch();
+        }
+    }
+
+    @Override
+    public void suspect(RuntimeException symptom) {
+        health.reportSuspicion(symptom);
+    }
+
     private RuntimeException report(Throwable cause) {
         RuntimeException failure = cause instanceof RuntimeException known
                 ? known
                 : MetaPages.damaged(directory.manifestFile(), "a file that it lists is truncated or unreadable");
-        if (failure instanceof DataDirectoryException damage && damage.isDamage() && versions.manifest() != null) {
+        if (failure instanceof DataDirectoryException damage && damage.isDamage()) {
             health.reportDamage(damage);
         }
         return failure;
     }
 
-    @Override
+    /** Reports a wrong content digest as damage, and returns what the listener was told. */
     public RuntimeException reportContentMismatch() {
         return report(Damage.ofContent(directory.manifestFile()));
     }
 
-    @Override
     public StateHealth health() {
         return health;
     }
 
     /** Also prompts a look at the merges, which depend on the free space and on what readers have noticed. */
-    @Override
     public void setDiskSpace(DiskSpace space) {
         diskSpace = space;
         mergeDue = true;
     }
 
-    @Override
+    /** What was last reported to {@link #setDiskSpace}. */
+    public DiskSpace diskSpace() {
+        return diskSpace;
+    }
+
+    /** The size of the files. */
     public long usedBytes() {
         return versions.usedBytes();
     }
 
-    @Override
-    public long freeBytes() {
-        return 0;
-    }
-
-    @Override
+    /** At most how much disk space a checkpoint needs to change this many znodes, besides their own size. */
     public long copiedBytes(int changedNodes) {
         BlockSizes blocks = versions.blockSizes();
         long bytes = (long) changedNodes * MARK_BYTES_PER_CHANGE + blocks.sumOfLargest(changedNodes);
@@ -417,6 +426,10 @@ public final class TableStore implements Store {
     /** Writes back the deleted files of a published state first, which needs free space for only one of them. */
     @Override
     public void close() {
+        closeFiles();
+    }
+
+    private void closeFiles() {
         fetches.close();
         try (versions;
                 merger) {

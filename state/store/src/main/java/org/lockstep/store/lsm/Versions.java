@@ -176,11 +176,6 @@ final class Versions implements AutoCloseable {
         return names.directory();
     }
 
-    @Nullable
-    Path manifest() {
-        return manifest;
-    }
-
     long usedBytes() {
         return usedBytes;
     }

@@ -1,5 +1,5 @@
 /**
- * The state from feature level 3 on: a log-structured merge tree of tables that are written once. Begin at {@code
+ * The state: a log-structured merge tree of tables that are written once. Begin at {@code
  * TableStore} and {@code Version}.
  */
 package org.lockstep.store.lsm;

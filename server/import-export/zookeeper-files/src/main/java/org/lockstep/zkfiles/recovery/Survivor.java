@@ -87,7 +87,7 @@ public final class Survivor implements AutoCloseable {
         this.work = work;
         this.settings = settings;
         applied = StateCopy.newest(source, work, problems);
-        store = StateStore.open(work, StorageOptions.DEFAULT, new MetricRegistry());
+        store = StateStore.open(work, new MetricRegistry());
         try {
             state = new StateMachine(store, settings.stateOptions());
         } catch (RuntimeException e) {
@@ -297,7 +297,7 @@ public final class Survivor implements AutoCloseable {
     }
 
     public Findings findings() {
-        SharedSettings shared = sharedSettings();
+        SharedSettings shared = lastSettings();
         String ownPolicy = source.wasNonDurable() ? "no-sync or write-barrier" : "durable";
         boolean wasMember = found != null && found.installed() != null;
         return new Findings(
@@ -346,8 +346,7 @@ public final class Survivor implements AutoCloseable {
     }
 
     /** The replicated settings that were last in force; null at feature level 1. */
-    @Nullable
-    SharedSettings sharedSettings() {
+    private @Nullable SharedSettings lastSettings() {
         if (newestView != null && newestView.viewId() >= applied.viewId()) {
             return newestView.settings();
         }
@@ -366,6 +365,13 @@ public final class Survivor implements AutoCloseable {
                 options.reconfigEnabled(),
                 options.journalBytes(),
                 options.keeperExtensions());
+    }
+
+    /** The settings for a view that continues this data, at a feature level that servers still serve. */
+    SharedSettings sharedSettings() {
+        SharedSettings last = lastSettings();
+        int level = Math.max(last == null ? 0 : last.featureLevel(), SharedSettings.LEVEL_OLDEST_SERVED);
+        return (last == null ? settings.configured() : last).withFeatureLevel(level);
     }
 
     StateMachine state() {

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.directory.StoppedDirectory;
 import org.lockstep.ensemble.core.AcceptorRecord;
@@ -62,7 +61,7 @@ import org.lockstep.zkfiles.recovery.Findings.Coverage;
 
 /** Replays logs in the states that are hard to catch a real server in. Each slot creates one znode. */
 class SurvivorTest {
-    private static final StorageOptions SMALL = new StorageOptions(1 << 24, 1 << 16, 1 << 24, 0);
+    private static final StorageOptions SMALL = new StorageOptions(1 << 24, 1 << 16, 0);
     private static final long SESSION = 7;
     private static final long TIME_MILLIS = 1_700_000_000_000L;
     private static final UUID ENSEMBLE = UUID.randomUUID();
@@ -158,7 +157,7 @@ class SurvivorTest {
 
     private void checkpoint(Slot... slots) throws IOException {
         try (DataDirectory directory = directory();
-                StateStore store = StateStore.open(directory, SMALL, new MetricRegistry())) {
+                StateStore store = StateStore.open(directory, new MetricRegistry())) {
             StateMachine state = new StateMachine(store, StateOptions.DEFAULTS);
             DeadlyRequests none = DeadlyRequests.open(temp.resolve("applying"), "", null, null, List.of(), false);
             OfflineReplay replay = new OfflineReplay(state, new LostWrites(), none, store::write);
@@ -275,14 +274,14 @@ class SurvivorTest {
         SharedSettings last =
                 new SharedSettings(2, FsyncPolicy.DURABLE, List.of("/b"), false, true, false, true, false);
         writeFirstView(create(1, 1, 0, "/a"));
-        assertEquals(null, replay().settings(), "level 1 stays level 1");
+        assertEquals(DEFAULTS.withFeatureLevel(SharedSettings.LEVEL_OLDEST_SERVED), replay().settings());
         install(view(2, Trim.of(1, -1, -1), skipAcl), create(2, 0, 0, "/a/x"));
         install(view(3, Trim.of(0, -1, -1), last), create(3, 0, 0, "/a/y"));
 
         Replayed result = replay();
 
         assertEquals(List.of("/a", "/a/x"), result.znodes());
-        assertEquals(last, result.settings());
+        assertEquals(last.withFeatureLevel(SharedSettings.LEVEL_OLDEST_SERVED), result.settings());
     }
 
     @Test
@@ -292,14 +291,16 @@ class SurvivorTest {
         checkpoint(create(1, 1, 0, "/a"));
         List<String> all = List.of("/a", "/b", "/c", "/d");
 
-        byte[] state = Files.readAllBytes(file("state.mdb"));
-        corrupt(file("state.mdb"), "data of /a");
+        Path table = tableWith("data of /a");
+        byte[] state = Files.readAllBytes(table);
+        corrupt(table, "data of /a");
         Replayed rebuilt = replay();
         assertEquals(all, rebuilt.znodes(), "the log still reaches back to the beginning");
-        assertTrue(rebuilt.findings().problems().get(0).contains("state.mdb is damaged"), rebuilt::toString);
+        assertTrue(
+                rebuilt.findings().problems().get(0).contains(table.getFileName() + " is damaged"), rebuilt::toString);
 
         corrupt(file("log.mdb"), "data of /a");
-        Files.write(file("state.mdb"), state);
+        Files.write(table, state);
         assertEquals(all, replay().znodes(), "the checkpoint has the damaged slot");
 
         corrupt(file("log.mdb"), "data of /c");
@@ -314,7 +315,7 @@ class SurvivorTest {
         deleteLog();
         assertEquals(List.of("/a"), replay().znodes());
 
-        Files.delete(file("state.mdb"));
+        Files.delete(file("state.manifest"));
         RecoveryException nothing = assertThrows(RecoveryException.class, this::replay);
         assertTrue(nothing.getMessage().contains("holds no usable data"), nothing::getMessage);
     }
@@ -325,12 +326,6 @@ class SurvivorTest {
             for (Path name : names) {
                 Files.delete(name);
             }
-        }
-    }
-
-    private void allowTables() {
-        try (DataDirectory directory = directory()) {
-            directory.markFeatureLevel(SharedSettings.LEVEL_TABLES);
         }
     }
 
@@ -346,39 +341,16 @@ class SurvivorTest {
     }
 
     @Test
-    void tablesAndTheLogMakeUpForEachOther() throws IOException {
-        writeFirstView(create(1, 1, 0, "/a"), create(1, 2, 0, "/b"));
-        allowTables();
-        checkpoint(create(1, 1, 0, "/a"));
-        assertFalse(Files.exists(file("state.mdb")));
-        assertEquals(List.of(), replay().findings().problems());
-
-        Path table = tableWith("data of /a");
-        byte[] intact = Files.readAllBytes(table);
-        corrupt(table, "data of /a");
-        Replayed rebuilt = replay();
-        assertEquals(List.of("/a", "/b"), rebuilt.znodes());
-        assertTrue(
-                rebuilt.findings().problems().get(0).contains(table.getFileName() + " is damaged"), rebuilt::toString);
-
-        Files.write(table, intact);
-        deleteLog();
-        assertEquals(List.of("/a"), replay().znodes());
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {SharedSettings.LEVEL_REPLICATED, SharedSettings.LEVEL_TABLES})
-    void aStateThatWasReceivedButNotActivatedIsUsed(int featureLevel) throws IOException {
+    void aStateThatWasReceivedButNotActivatedIsUsed() throws IOException {
         writeFirstView(create(1, 1, 0, "/a"));
         checkpoint(create(1, 1, 0, "/a"), create(1, 2, 0, "/b"));
         Path peer = Files.move(data(), temp.resolve("peer"));
         writeFirstView(create(1, 1, 0, "/a"));
         try (DataDirectory source = DataDirectory.open(peer, SMALL);
                 DataDirectory target = directory();
-                StateStore state = StateStore.open(source, SMALL, new MetricRegistry());
+                StateStore state = StateStore.open(source, new MetricRegistry());
                 OutgoingState from = state.export(1 << 16, Long.MAX_VALUE)) {
-            target.markFeatureLevel(featureLevel);
-            try (ReceivedState to = StateFiles.receive(target, SMALL, from.header())) {
+            try (ReceivedState to = StateFiles.receive(target, from.header())) {
                 for (byte[] chunk = from.next(); chunk != null; chunk = from.next()) {
                     to.write(chunk);
                 }
@@ -388,13 +360,9 @@ class SurvivorTest {
         assertEquals(List.of("/a", "/b"), replay().znodes());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anExportReplaysTheLog(boolean tables) throws IOException {
+    @Test
+    void anExportReplaysTheLog() throws IOException {
         writeFirstView(create(1, 1, 0, "/a"), create(1, 2, 0, "/b"));
-        if (tables) {
-            allowTables();
-        }
         checkpoint(create(1, 1, 0, "/a"));
         Path target = temp.resolve("export");
         Progress silent = Progress.lines(line -> {});
@@ -413,7 +381,7 @@ class SurvivorTest {
     /** A restart that begins a history, and whose trim ends view 1. */
     private static ViewRecord restart(long id, Trim trim, Lineage.Loss loss) {
         Lineage lineage = Lineage.NONE.with(new Lineage.History(id, 7, Position.of(1, trim.lastOrder()), loss));
-        SharedSettings settings = DEFAULTS.withFeatureLevel(SharedSettings.LEVEL_HISTORIES);
+        SharedSettings settings = DEFAULTS.withFeatureLevel(SharedSettings.LEVEL_OLDEST_SERVED);
         return new ViewRecord(
                 id,
                 ENSEMBLE,

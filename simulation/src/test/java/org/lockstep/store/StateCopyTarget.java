@@ -1,4 +1,4 @@
-package org.lockstep.store.legacy;
+package org.lockstep.store;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,12 +9,13 @@ import org.lockstep.files.StorageOptions;
 import org.lockstep.fuzz.Checksums;
 import org.lockstep.fuzz.Target;
 import org.lockstep.fuzz.Trial;
+import org.lockstep.store.common.ReceivedState;
 import org.lockstep.store.common.StateChunks;
 import org.lockstep.store.common.StateTransferException;
 
 /** A state as another server sends it: a header, then chunks, each led here by its length (2 bytes). */
 public final class StateCopyTarget implements Target {
-    private static final StorageOptions SMALL = new StorageOptions(64 << 20, 64 << 10, 256 << 20, 1 << 20);
+    private static final StorageOptions SMALL = new StorageOptions(64 << 20, 64 << 10, 1 << 20);
 
     private final DataDirectory directory = open();
 
@@ -29,7 +30,7 @@ public final class StateCopyTarget implements Target {
     @Override
     public boolean take(byte[] input) {
         ByteBuffer in = ByteBuffer.wrap(input);
-        try (StateImport copy = StateImport.open(directory, SMALL, next(in))) {
+        try (ReceivedState copy = StateFiles.receive(directory, next(in))) {
             while (in.hasRemaining()) {
                 copy.write(next(in));
             }

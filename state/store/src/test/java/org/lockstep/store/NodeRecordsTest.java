@@ -1,4 +1,4 @@
-package org.lockstep.store.legacy;
+package org.lockstep.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,7 +26,7 @@ class NodeRecordsTest {
     private static final AclList CLOSED = AclList.of(
             List.of(new Acl(Perms.READ, new Id("ip", "127.0.0.1")), new Acl(Perms.ALL, new Id("sasl", null))));
 
-    private final NodeRecords records = new NodeRecords(Path.of("state.mdb"));
+    private final NodeRecords records = new NodeRecords(Path.of("state.manifest"));
     private final NodeKeys keys = new NodeKeys();
 
     @ParameterizedTest
@@ -33,12 +34,12 @@ class NodeRecordsTest {
     void decodesASoundRecordAndRefusesEveryDamagedOne(int nameLength, boolean open, String text) {
         byte[] data = text == null ? null : text.getBytes(StandardCharsets.UTF_8);
         Node node = new Node(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, open ? AclList.OPEN : CLOSED, data);
-        byte[] record = records.encodeToArray(keys.set("/" + "n".repeat(nameLength)), node);
+        byte[] record = encode(keys.set("/" + "n".repeat(nameLength)), node);
 
         Node decoded = records.decode(keys, ByteBuffer.wrap(record), null);
         assertArrayEquals(data, decoded.data);
         assertEquals(node.acl.entries(), decoded.acl.entries());
-        assertArrayEquals(record, records.encodeToArray(keys, decoded));
+        assertArrayEquals(record, encode(keys, decoded));
 
         for (int at = 0; at < record.length; at++) {
             assertDamaged(ByteBuffer.wrap(record, 0, at));
@@ -46,6 +47,11 @@ class NodeRecordsTest {
                 assertDamaged(ByteBuffer.wrap(record.clone()).put(at, (byte) (record[at] ^ 1 << bit)));
             }
         }
+    }
+
+    private byte[] encode(NodeKeys key, Node node) {
+        ByteBuffer record = records.encode(key, node, null);
+        return Arrays.copyOf(record.array(), record.limit());
     }
 
     private void assertDamaged(ByteBuffer value) {

@@ -1,9 +1,10 @@
-package org.lockstep.store.legacy;
+package org.lockstep.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DiskSpace;
-import org.lockstep.files.StorageOptions;
 import org.lockstep.state.BatchReader;
 import org.lockstep.state.BatchWriter;
 import org.lockstep.state.Checkpoint;
@@ -31,7 +30,6 @@ import org.lockstep.state.machine.StateMachine;
 import org.lockstep.state.requests.Reply;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.state.watches.Watcher;
-import org.lockstep.store.TestDirectory;
 import org.lockstep.store.table.Table;
 import org.lockstep.wire.Acl;
 import org.lockstep.wire.Id;
@@ -42,17 +40,14 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
 
 /**
- * A state machine that leaves data and ACLs in LMDB must behave like one that keeps everything on the heap, while
- * checkpoints, merges and a growing map change the file under it. {@code -Dunloaded.seeds=N} runs more seeds.
+ * A state machine that leaves data and ACLs in the tables must behave like one that keeps everything on the heap, while
+ * checkpoints and merges change the files under it. {@code -Dunloaded.seeds=N} runs more seeds.
  */
 @Tag("slow")
 class UnloadedZnodesTest {
     private static final int REQUESTS = 1200;
     private static final long SESSION = 1;
-    /** The map is so small that it grows, which repeats transactions. */
-    private static final StorageOptions OPTIONS = new StorageOptions(64 << 20, 64 << 10, 256 << 10, 0);
 
-    private static final DeltaLimits LIMITS = new DeltaLimits(1, 1, 8, 32, 2);
     private static final long[] CACHE_BYTES = {0, 30_000, 600_000};
     private static final long[] FREE_BYTES = {0, 100 << 20, Long.MAX_VALUE, Long.MAX_VALUE};
     private static final int[] DATA_BYTES = {0, 256, 257, 900, 900, 5000, Node.LARGE_DATA_BYTES};
@@ -64,8 +59,9 @@ class UnloadedZnodesTest {
     Path scratch;
 
     private Random random;
-    private TestDirectory directory;
-    private LmdbState state;
+    private TinyStore tiny;
+    private StateStore state;
+    private long merges;
     private Server expected;
     private Server actual;
     private Checkpoint frozen;
@@ -146,15 +142,15 @@ class UnloadedZnodesTest {
         if (writing != null) {
             writing.exceptionally(failure -> null).join();
         }
-        state.close();
+        tiny.close();
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void repliesEventsDigestsAndCheckpointsAreTheSame(long seed) throws MalformedRecordException {
+    void repliesEventsDigestsAndCheckpointsAreTheSame(long seed) throws IOException, MalformedRecordException {
         random = new Random(seed);
         long cacheBytes = CACHE_BYTES[(int) (seed % CACHE_BYTES.length)];
-        directory = TestDirectory.open(scratch);
+        tiny = new TinyStore(scratch);
         expected = new Server(new EmptyBase(), 0);
         open(cacheBytes);
         createSession();
@@ -167,28 +163,25 @@ class UnloadedZnodesTest {
                 freeze();
             }
             maybeAdvanceCheckpoint();
-            if (i == REQUESTS / 3) {
-                finishCheckpoint();
-                directory.markFeatureLevel(SharedSettings.LEVEL_REPLICATED);
-            }
             if (i % (REQUESTS / 2) == 0) {
                 restart(cacheBytes);
             }
         }
-        assertTrue(state.liveBytes() + state.freeBytes() > OPTIONS.stateMapBytes(), "the map has not grown");
+        assertTrue(merges > 0, "no table was merged");
     }
 
     private void open(long cacheBytes) throws MalformedRecordException {
-        state = LmdbState.open(directory, OPTIONS, LIMITS);
+        state = tiny.store;
         actual = new Server(state, cacheBytes);
     }
 
-    private void restart(long cacheBytes) throws MalformedRecordException {
+    private void restart(long cacheBytes) throws IOException, MalformedRecordException {
         finishCheckpoint();
         freeze();
         finishCheckpoint();
         state.check();
-        state.close();
+        merges += state.sweeps();
+        tiny.reopen();
         open(cacheBytes);
         for (String parent : List.of("/a", "/b", "/c", "/d")) {
             compare(parent);

@@ -1,4 +1,4 @@
-package org.lockstep.store.legacy;
+package org.lockstep.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.lockstep.store.StoreFixtures.SMALL;
 import static org.lockstep.store.StoreFixtures.utf8;
 
 import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,11 +26,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.state.OutgoingState;
 import org.lockstep.state.StateBase.Table;
-import org.lockstep.store.DamagedLengths;
-import org.lockstep.store.StateStore;
-import org.lockstep.store.StoreFixtures;
-import org.lockstep.store.TestDirectory;
+import org.lockstep.store.common.ReceivedState;
 import org.lockstep.store.common.StateTransferException;
 
 /** A state goes from one data directory to another: whole, or not at all. */
@@ -43,16 +41,20 @@ class StateTransferTest {
     Path scratch;
 
     @AutoClose
-    private LmdbState state;
+    private StateStore state;
 
     private TestDirectory source;
     private TestDirectory target;
 
     @BeforeEach
-    void open() {
+    void openSource() {
         source = TestDirectory.open(scratch.resolve("source"));
-        state = LmdbState.open(source, SMALL);
+        state = open(source);
         target = TestDirectory.open(scratch.resolve("target"));
+    }
+
+    private static StateStore open(TestDirectory directory) {
+        return StateStore.open(directory, new MetricRegistry());
     }
 
     private void fill(int nodes) {
@@ -70,7 +72,7 @@ class StateTransferTest {
         state.write(checkpoint);
     }
 
-    private static Map<String, String> contents(LmdbState of) {
+    private static Map<String, String> contents(StateStore of) {
         Map<String, String> all = new TreeMap<>();
         for (int d = 0; d < 7; d++) {
             String parent = "/d" + d;
@@ -85,7 +87,7 @@ class StateTransferTest {
 
     private List<byte[]> chunks() {
         List<byte[]> all = new ArrayList<>();
-        try (StateExport export = state.export(CHUNK_BYTES, NO_BOUND)) {
+        try (OutgoingState export = state.export(CHUNK_BYTES, NO_BOUND)) {
             all.add(export.header());
             for (byte[] chunk = export.next(); chunk != null; chunk = export.next()) {
                 all.add(chunk);
@@ -95,12 +97,12 @@ class StateTransferTest {
     }
 
     private void assertArrived(Map<String, String> expected, String mark) {
-        try (LmdbState arrived = LmdbState.open(target, SMALL)) {
+        try (StateStore arrived = open(target)) {
             assertArrayEquals(utf8(mark), arrived.mark());
             assertEquals(expected, contents(arrived));
             arrived.write(new StoreFixtures.MapCheckpoint("next").node("/d1/new", StoreFixtures.node(4, null)));
         }
-        try (LmdbState again = LmdbState.open(target, SMALL)) {
+        try (StateStore again = open(target)) {
             assertArrayEquals(utf8("next"), again.mark());
             assertEquals(expected.size() + 1, contents(again).size());
         }
@@ -121,9 +123,9 @@ class StateTransferTest {
             importAndDie(files, taken);
         }
         target = TestDirectory.open(scratch.resolve("target"));
-        assertNull(StateImport.whole(target, SMALL));
-        try (StateImport rest = StateImport.open(target, SMALL, chunks.get(0));
-                StateExport export = state.export(CHUNK_BYTES, NO_BOUND)) {
+        assertNull(StateFiles.received(target));
+        try (ReceivedState rest = StateFiles.receive(target, chunks.get(0));
+                OutgoingState export = state.export(CHUNK_BYTES, NO_BOUND)) {
             for (int i = 1; i < chunks.size(); i++) {
                 byte[] chunk = export.next();
                 assertArrayEquals(chunks.get(i), chunk, "chunk " + i);
@@ -135,7 +137,7 @@ class StateTransferTest {
         }
         // Whole and not in its place yet: as if killed between the two.
         assertNull(markOfTarget());
-        try (StateImport whole = StateImport.whole(target, SMALL)) {
+        try (ReceivedState whole = StateFiles.received(target)) {
             assertTrue(whole.isWhole());
             assertArrayEquals(utf8("first"), whole.mark());
             whole.activate();
@@ -144,7 +146,7 @@ class StateTransferTest {
     }
 
     private byte[] markOfTarget() {
-        try (LmdbState old = LmdbState.open(target, SMALL)) {
+        try (StateStore old = open(target)) {
             return old.mark();
         }
     }
@@ -169,8 +171,8 @@ class StateTransferTest {
     void anExportStaysWhatItWasWhileTheStateGoesOn() {
         fill(2000);
         Map<String, String> expected = contents(state);
-        try (StateExport export = state.export(CHUNK_BYTES, NO_BOUND);
-                StateImport into = StateImport.open(target, SMALL, export.header())) {
+        try (OutgoingState export = state.export(CHUNK_BYTES, NO_BOUND);
+                ReceivedState into = StateFiles.receive(target, export.header())) {
             int count = 0;
             for (byte[] chunk = export.next(); chunk != null; chunk = export.next()) {
                 into.write(chunk);
@@ -187,14 +189,14 @@ class StateTransferTest {
     void anotherStateIsBegunAnew() {
         fill(2000);
         List<byte[]> old = chunks();
-        assertNull(StateImport.whole(target, SMALL));
-        try (StateImport into = StateImport.open(target, SMALL, old.get(0))) {
+        assertNull(StateFiles.received(target));
+        try (ReceivedState into = StateFiles.receive(target, old.get(0))) {
             into.write(old.get(1));
         }
-        assertNull(StateImport.whole(target, SMALL), "it is not whole");
+        assertNull(StateFiles.received(target), "it is not whole");
         state.write(new StoreFixtures.MapCheckpoint("second").node("/d1/n1", StoreFixtures.node(99, null)));
         List<byte[]> chunks = chunks();
-        try (StateImport into = StateImport.open(target, SMALL, chunks.get(0))) {
+        try (ReceivedState into = StateFiles.receive(target, chunks.get(0))) {
             assertThrows(StateTransferException.class, () -> into.write(chunks.get(2)));
             for (byte[] chunk : chunks.subList(1, chunks.size())) {
                 into.write(chunk);
@@ -208,7 +210,7 @@ class StateTransferTest {
     void whatIsDamagedOrMissingIsNotTaken() {
         fill(1000);
         List<byte[]> chunks = chunks();
-        try (StateImport into = StateImport.open(target, SMALL, chunks.get(0))) {
+        try (ReceivedState into = StateFiles.receive(target, chunks.get(0))) {
             Random random = new Random(9);
             for (int i = 0; i < 200; i++) {
                 byte[] flipped = chunks.get(1).clone();
@@ -223,7 +225,7 @@ class StateTransferTest {
             assertThrows(IllegalStateException.class, into::activate);
             byte[] header = chunks.get(0).clone();
             header[12]++;
-            assertThrows(StateTransferException.class, () -> StateImport.open(target, SMALL, header));
+            assertThrows(StateTransferException.class, () -> StateFiles.receive(target, header));
         }
         assertNull(markOfTarget());
     }
@@ -232,33 +234,35 @@ class StateTransferTest {
     void aDamagedImportFileIsBegunAnew() throws IOException {
         fill(1000);
         List<byte[]> chunks = chunks();
-        Files.write(target.path().resolve("state.mdb.import"), new byte[10_000]);
-        assertNull(StateImport.whole(target, SMALL));
-        try (StateImport into = StateImport.open(target, SMALL, chunks.get(0))) {
+        Files.write(target.path().resolve("state.manifest.import"), new byte[10_000]);
+        assertNull(StateFiles.received(target));
+        try (ReceivedState into = StateFiles.receive(target, chunks.get(0))) {
             chunks.subList(1, chunks.size()).forEach(into::write);
             assertTrue(into.isWhole());
         }
-        StateImport.discard(target);
-        assertFalse(Files.exists(target.path().resolve("state.mdb.import")));
+        StateFiles.discardReceived(target);
+        assertFalse(Files.exists(target.path().resolve("state.manifest.import")));
     }
 
     @Test
-    void anImportWithAnImpossibleLengthIsIgnored() throws IOException {
+    void anImportThatLacksATableIsIgnored() throws IOException {
         fill(100);
         List<byte[]> chunks = chunks();
-        try (StateImport into = StateImport.open(target, SMALL, chunks.get(0))) {
+        try (ReceivedState into = StateFiles.receive(target, chunks.get(0))) {
             chunks.subList(1, chunks.size()).forEach(into::write);
         }
-        DamagedLengths.enlargeAround(target.path().resolve("state.mdb.import"), utf8("import.whole"));
-        assertNull(StateImport.whole(target, SMALL));
+        try (DirectoryStream<Path> tables = Files.newDirectoryStream(target.path(), "*.table")) {
+            Files.delete(tables.iterator().next());
+        }
+        assertNull(StateFiles.received(target));
     }
 
     @Test
     void anOpenStateIsNotReplaced() {
         fill(100);
         List<byte[]> chunks = chunks();
-        try (StateImport into = StateImport.open(target, SMALL, chunks.get(0));
-                StateStore old = StateStore.open(target, SMALL, new MetricRegistry())) {
+        try (ReceivedState into = StateFiles.receive(target, chunks.get(0));
+                StateStore old = open(target)) {
             chunks.subList(1, chunks.size()).forEach(into::write);
             assertThrows(IllegalStateException.class, into::activate);
             assertNull(old.mark());
@@ -266,14 +270,14 @@ class StateTransferTest {
     }
 
     @Test
-    void anExportThatKeepsTooManyPagesIsEnded() {
+    void anExportThatKeepsTooManyFilesIsEnded() {
         assertNull(state.export(CHUNK_BYTES, NO_BOUND), "there is nothing before the first checkpoint");
         fill(5000);
-        try (StateExport bounded = state.export(CHUNK_BYTES, 1 << 20); StateExport free = state.export(CHUNK_BYTES, NO_BOUND)) {
+        try (OutgoingState bounded = state.export(CHUNK_BYTES, 1 << 16); OutgoingState free = state.export(CHUNK_BYTES, NO_BOUND)) {
             assertNotNull(bounded.next());
-            for (int i = 0; i < 20; i++) {
+            for (int i = 0; i < 6; i++) {
                 StoreFixtures.MapCheckpoint checkpoint = new StoreFixtures.MapCheckpoint("m" + i);
-                for (int j = 0; j < 300; j++) {
+                for (int j = 0; j < 5000; j++) {
                     checkpoint.node("/d" + j % 7 + "/n" + j, StoreFixtures.node(i, new byte[300]));
                 }
                 state.write(checkpoint);
