@@ -115,51 +115,22 @@ class ListenerRestartTest {
 
     @Tag("release")
     @Test
-    void aReleaseOfLevel7HandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
-        handOverBothWaysAndActivate(Release.lastOfLevel7(), 7);
-    }
+    void theLastReleaseTakesNoClientsBackOnceTheLevelHasRisen() throws Exception {
+        Release old = Release.latest();
+        handOverBothWays(old, 8);
+        assertEquals(KEPT, server.finish(server.takeOver(options -> options.set("featureLevel", "9"))));
+        Await.until("the new level", () -> server.current().log().contains("Feature level 9 is active"));
+        assertKeptAndNothingRepeats();
 
-    @Tag("release")
-    @Test
-    void aReleaseOfLevel6HandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
-        handOverBothWaysAndActivate(Release.lastOfLevel6(), 6);
-    }
-
-    @Tag("release")
-    @Test
-    void aReleaseOfLevel5HandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
-        handOverBothWaysAndActivate(Release.lastOfLevel5(), 5);
-    }
-
-    @Tag("release")
-    @Test
-    void aReleaseOfLevel4HandsItsClientsOverAndTakesThemBackUntilTheLevelRises() throws Exception {
-        handOverBothWaysAndActivate(Release.lastOfLevel4(), 4);
+        String refusal = server.takeOver(old::install).awaitStatus();
+        assertTrue(refusal.contains("lockstep-11 was written by another version"), refusal);
+        workerComesAndGoes();
+        assertEquals(2, connections.get());
     }
 
     private void handOverBothWays(Release old, int oldLevel) throws Exception {
         takeOverFrom(old, oldLevel);
         assertEquals(KEPT, server.finish(server.takeOver(old::install)));
-    }
-
-    private void handOverBothWaysAndActivate(Release old, int oldLevel) throws Exception {
-        handOverBothWays(old, oldLevel);
-        assertEquals(KEPT, server.finish(server.takeOver(options -> options.set("featureLevel", "8"))));
-        Await.until("the new level", () -> server.current().log().contains("Feature level 8 is active"));
-        assertKeptAndNothingRepeats();
-
-        String refusal = server.takeOver(old::install).awaitStatus();
-        assertTrue(refusal.contains("lockstep-10 was written by another version"), refusal);
-        workerComesAndGoes();
-        assertEquals(2, connections.get());
-    }
-
-    @Tag("release")
-    @Test
-    void aReleaseOfLevel3HandsItsClientsOverAndTheNewLevelEndsTheRepeats() throws Exception {
-        takeOverFrom(Release.lastOfLevel3(), 4);
-        Await.until("the new level", () -> server.current().log().contains("Feature level 4 is active"));
-        assertKeptAndNothingRepeats();
     }
 
     private void takeOverFrom(Release old, int featureLevel) throws Exception {

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.Cleanup;
-import org.lockstep.compat.migration.Release;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.EnsembleProcesses.Kind;
 import org.lockstep.compat.servers.EnsembleProcesses.Place;
@@ -191,17 +190,6 @@ class OneLowDiskTest {
     @Tag("release")
     void aVoterStepsOutReplacesAFailedMemberAndReturns() throws Exception {
         start(0, options -> {});
-        stepOutReplaceAndReturn();
-    }
-
-    @Test
-    @Tag("release")
-    void itDoesSoBesideAReleaseOfLevel5() throws Exception {
-        start(0, Release.lastOfLevel5()::install);
-        stepOutReplaceAndReturn();
-    }
-
-    private void stepOutReplaceAndReturn() throws Exception {
         ZooKeeper local = connect(sick);
         leaveFree(LOW_MEGABYTES);
         createUntilLogged("its disk is nearly full");

@@ -77,25 +77,6 @@ class ClonedHostsTest {
 
     @Tag("release")
     @Test
-    void productionRefusesCopiesThatRunAReleaseOfLevel5() throws Exception {
-        Release release = Release.lastOfLevel5();
-        lab.production.forEach(host -> host.options().set("featureLevel", "5"));
-        lab.startProduction();
-        zkCli(original, "create", "/old").assertOk("Created /old");
-        original.server().stop();
-        copyDisks();
-        lab.staging.forEach(host -> release.install(host.options()).set("quorumListenOnAllIPs", "true"));
-
-        copy.server().launch();
-        Await.logged(copy.server(), "so it seems to be a copy");
-        assertFalse(copy.server().isServing());
-        LabHosts.start(lab.staging);
-
-        assertEachHasOnlyItsOwnWrites();
-    }
-
-    @Tag("release")
-    @Test
     void aMachineThatWasClonedWithItsConfigurationDoesNotLockTheOriginalOut() throws Exception {
         lab.startProduction();
         original.server().stop();

@@ -21,6 +21,11 @@ final class EveryKind {
 
     /** @param hasContainers false for 3.4, which knows neither containers nor times to live */
     static void make(ZooKeeper client, String top, boolean hasContainers) throws Exception {
+        make(client, top, hasContainers ? 86_400_000 : 0);
+    }
+
+    /** @param ttlMillis 0 for a server without containers and times to live */
+    static void make(ZooKeeper client, String top, long ttlMillis) throws Exception {
         client.create(top, null, OPEN, CreateMode.PERSISTENT);
         client.create(top + "/empty", new byte[0], OPEN, CreateMode.PERSISTENT);
         client.create(top + "/größe-数", bytes("Größe"), OPEN, CreateMode.PERSISTENT);
@@ -32,10 +37,10 @@ final class EveryKind {
         acls(client, top + "/acls");
         multis(client, top + "/multis");
         quota(client, top + "/limited");
-        if (hasContainers) {
+        if (ttlMillis > 0) {
             client.create(top + "/container", null, OPEN, CreateMode.CONTAINER);
             client.create(top + "/container/child", null, OPEN, CreateMode.PERSISTENT);
-            client.create(top + "/ttl", bytes("for a day"), OPEN, CreateMode.PERSISTENT_WITH_TTL, null, 86_400_000);
+            client.create(top + "/ttl", bytes("for a while"), OPEN, CreateMode.PERSISTENT_WITH_TTL, null, ttlMillis);
         }
         client.create(top + "/session", bytes("mine"), OPEN, CreateMode.EPHEMERAL);
         client.create(top + "/session-", null, OPEN, CreateMode.EPHEMERAL_SEQUENTIAL);

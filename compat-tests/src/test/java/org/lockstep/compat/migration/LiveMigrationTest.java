@@ -90,7 +90,6 @@ class LiveMigrationTest {
                 assertThrows(KeeperException.NotReadOnlyException.class,
                         () -> reader.create("/no", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
                 requireTold(ensembles, true);
-                Release.awaitTables(ensembles.lockstep().server(0));
                 for (int i = 0; i < 3; i++) {
                     ZooKeeper knowsAll = TwoEnsembles.connect(ensembles.early() + "," + ensembles.addresses());
                     knowsAll.create("/knows-all-" + i, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);

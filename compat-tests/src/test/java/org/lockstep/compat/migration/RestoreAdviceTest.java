@@ -11,8 +11,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.admin.ScriptRunner.Run;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.Cleanup;
@@ -163,29 +161,6 @@ class RestoreAdviceTest {
 
         ensemble.recoverFrom(2);
         ensemble.assertAllHave("old");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void mixedReleasesWaitForRecovery(int oldServer) throws Exception {
-        restoreCopiesOfDifferentAges(Release.lastOfLevel4()::install);
-        for (int id : ensemble.all()) {
-            if (id != oldServer) {
-                Release.installThisBuild(ensemble.options(id));
-            }
-        }
-        ensemble.launch(1, 2, 3);
-        assertAdvises(2, "an older release", RECOVER + "on the one whose --dry-run shows the highest zxid");
-
-        ensemble.stop(1, 2, 3);
-        assertTrue(lastZxid(3) > Math.max(lastZxid(1), lastZxid(2)));
-        ensemble.recoverFrom(3);
-        ensemble.assertAllHave("before1", "before2", "before3");
-    }
-
-    private long lastZxid(int id) throws Exception {
-        return Long.decode(
-                ensemble.zkServer(id, "recover", "--dry-run").out().replaceFirst("(?s).*Last zxid +(\\S+).*", "$1"));
     }
 
     /** Servers 1 and 3 run, each with its own history. */

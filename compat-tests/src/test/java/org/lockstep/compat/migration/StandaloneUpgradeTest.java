@@ -2,7 +2,6 @@ package org.lockstep.compat.migration;
 
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.core.SharedSettings.LEVEL_MAX;
 
@@ -28,8 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.admin.ScriptRunner;
 import org.lockstep.compat.servers.LockstepProcess;
@@ -37,7 +34,7 @@ import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.door.FreePorts;
 
-/** What the real earlier releases stored opens whole. A standalone server has no peer that could hide a loss. */
+/** What the last release has stored opens whole. A standalone server has no peer that could hide a loss. */
 @Tag("slow")
 class StandaloneUpgradeTest {
     private static final int LONG_ACL_ENTRIES = 1200;
@@ -48,21 +45,6 @@ class StandaloneUpgradeTest {
     private ServerOptions options;
     private ServerProcess server;
     private ZooKeeper client;
-
-    static Stream<Arguments> releasesAndPolicies() throws Exception {
-        Stream<Arguments> everyRelease = Release.older().stream()
-                .flatMap(release -> Stream.of(Arguments.of(release, "durable"), Arguments.of(release, "no-sync")));
-        return Stream.concat(
-                everyRelease,
-                Stream.of(
-                                Release.lastOfLevel2(),
-                                Release.lastOfLevel3(),
-                                Release.lastOfLevel4(),
-                                Release.lastOfLevel5(),
-                                Release.lastOfLevel6(),
-                                Release.lastOfLevel7())
-                        .map(release -> Arguments.of(release, "write-barrier")));
-    }
 
     private ServerOptions options(String name) throws IOException {
         return new ServerOptions(Files.createDirectories(directory.resolve(name)))
@@ -90,34 +72,16 @@ class StandaloneUpgradeTest {
     @ParameterizedTest
     @ValueSource(strings = {"durable", "no-sync", "write-barrier"})
     void dataAndSessionsSurviveKillAndUpgradeFromTheLastRelease(String policy) throws Exception {
-        checkKillAndUpgrade(Release.latest(), policy, false);
-    }
-
-    @Tag("release")
-    @ParameterizedTest
-    @MethodSource("releasesAndPolicies")
-    void dataAndSessionsSurviveKillAndUpgrade(Release release, String policy) throws Exception {
-        checkKillAndUpgrade(release, policy, release.equals(Release.first()));
-    }
-
-    private void checkKillAndUpgrade(Release release, String policy, boolean isFirstRelease) throws Exception {
-        ServerOptions given = release.install(options("server")).set("fsyncPolicy", policy);
-        if (isFirstRelease) {
-            addLinesThatTheFirstReleaseIgnored(given);
-        }
-        start(given);
+        start(Release.latest().install(options("server")).set("fsyncPolicy", policy));
         EveryKind.make(client, "/checkpointed", true);
         TwoEnsembles.until("the large znode is in a checkpoint", () -> stateBytes() > 300_000);
         EveryKind.make(client, "/logged", true);
-        if (isFirstRelease) {
-            createWithLongAcl("/old-acl");
-        }
 
         Release.installThisBuild(options);
         assertSurvivesRestart(true);
         createWithLongAcl("/new-acl");
         if (policy.equals("durable")) {
-            assertSurvivesMigration();
+            assertSurvivesTheNewLevel();
         }
     }
 
@@ -133,27 +97,14 @@ class StandaloneUpgradeTest {
     }
 
     /** The last start reads every znode from the tables, because the cache is empty. */
-    private void assertSurvivesMigration() throws Exception {
+    private void assertSurvivesTheNewLevel() throws Exception {
         Map<String, String> before = TreeText.of(client);
         options.set("featureLevelDelay", "0").set("checkpointMillis", "200");
         restart(true);
-        Release.awaitTables(server);
         TwoEnsembles.until("the newest level is active", () -> Release.metric(server, "zk_feature_level") == LEVEL_MAX);
         restart(true);
         TreeText.assertSame(before, TreeText.of(client));
         assertEquals(LEVEL_MAX, Release.metric(server, "zk_feature_level"));
-    }
-
-    private static void addLinesThatTheFirstReleaseIgnored(ServerOptions options) {
-        options.set("admin.enableServer", "true")
-                .set("admin.serverPort", "-1")
-                .set("admin.idleTimeout", "0")
-                .set("admin.portUnification", "true")
-                .set("admin.forceHttps", "true")
-                .set("portUnification", "true")
-                .set("largeRequestMaxBytes", "0")
-                .set("audit.impl.class", "org.example.Audit")
-                .jvmFlag("-Dzookeeper.authProvider.1=org.example.Missing");
     }
 
     private void createWithLongAcl(String path) throws Exception {
@@ -168,45 +119,22 @@ class StandaloneUpgradeTest {
     @Tag("release")
     @Test
     void aServerCanGoBackUntilTheNewFeatureLevelIsActive() throws Exception {
-        Release old = Release.lastOfLevel1();
-        start(old.install(options("server")));
+        Release old = Release.latest();
+        start(old.install(options("server")).set("checkpointMillis", "3600000"));
         EveryKind.make(client, "/old", true);
+        createLargeValues("/old-large");
         Release.installThisBuild(options);
-        assertSurvivesRestart(false);
-        assertEquals(1, Release.metric(server, "zk_feature_level"));
+        assertSurvivesRestart(true);
 
         EveryKind.make(client, "/new", true);
+        createLargeValues("/new-large");
         old.install(options);
         assertSurvivesRestart(true);
 
         EveryKind.make(client, "/old-again", true);
-        Release.installThisBuild(options).set("featureLevel", "2");
-        assertSurvivesRestart(false);
-        TwoEnsembles.until("feature level 2 is active", () -> Release.metric(server, "zk_feature_level") == 2);
+        Release.installThisBuild(options);
+        assertSurvivesTheNewLevel();
         assertEquals(List.of(), server.errors());
-        client.close();
-        server.stop();
-        old.assertRefusesDirectory(server, options);
-    }
-
-    @Tag("release")
-    @Test
-    void segmentsAndLargeValuesSurviveKillsInBothDirectionsAndTheMigration() throws Exception {
-        Release old = Release.lastOfLevel2();
-        start(old.install(options("server")).set("checkpointMillis", "3600000"));
-        createLargeValues("/checkpointed");
-        assertSurvivesRestart(false);
-
-        createLargeValues("/old");
-        Release.installThisBuild(options);
-        assertSurvivesRestart(true);
-
-        createLargeValues("/new");
-        old.install(options);
-        assertSurvivesRestart(true);
-
-        Release.installThisBuild(options);
-        assertSurvivesMigration();
         client.close();
         server.stop();
         old.assertRefusesDirectory(server, options);
@@ -262,19 +190,9 @@ class StandaloneUpgradeTest {
         });
     }
 
-    static Stream<Release> releasesWithBackups() throws Exception {
-        return Release.older().stream().skip(1);
-    }
-
     @Test
     void backupsOfTheLastReleaseAreRestored() throws Exception {
-        backupsAreRestored(Release.latest());
-    }
-
-    @Tag("release")
-    @ParameterizedTest
-    @MethodSource("releasesWithBackups")
-    void backupsAreRestored(Release old) throws Exception {
+        Release old = Release.latest();
         String admin = startWithAdminServer(old.install(options("server")));
         EveryKind.make(client, "/before", true);
 
@@ -314,7 +232,6 @@ class StandaloneUpgradeTest {
             start(options(name));
             TreeText.assertRestored(expected, TreeText.of(client));
             assertEquals(LEVEL_MAX, Release.metric(server, "zk_feature_level"));
-            assertFalse(Files.exists(server.dataDir().resolve("lockstep-3/state.mdb")));
         }
     }
 
@@ -326,52 +243,6 @@ class StandaloneUpgradeTest {
                 .set("admin.snapshot.ignoreAcls", "true")
                 .set("admin.serverPort", adminPort));
         return ServerProcess.HOST + ":" + adminPort;
-    }
-
-    @Tag("release")
-    @Test
-    void anOlderReleaseRestoresABackupOfLevel3UpToItsFirstViewChange() throws Exception {
-        Release old = Release.lastOfLevel2();
-        String admin = startWithAdminServer(
-                options("server").set("checkpointMillis", "200").set("featureLevel", "3"));
-        EveryKind.make(client, "/before", true);
-        Release.awaitTables(server);
-        awaitCheckpoint();
-        Path followed = directory.resolve("followed");
-        Path output = directory.resolve("restore.log");
-        ScriptRunner tool = new ScriptRunner(Files.createDirectories(directory.resolve("tool")), "zkBackup.sh");
-        Map<String, String> expected;
-        String zxid;
-        String state;
-        try (ScriptRunner.Running follow =
-                tool.start("follow", "--follow", "--server", admin, "--to", followed.toString())) {
-            TwoEnsembles.until("the backup has a state", () -> {
-                assertTrue(follow.process().isAlive());
-                return find(followed, "order.") != null;
-            });
-            state = find(followed, "state.").toString();
-            zxid = "0x" + Long.toHexString(client.setData("/before", null, -1).getMzxid());
-            expected = TreeText.of(client);
-            String target = directory.resolve("old/data").toString();
-            TwoEnsembles.until(
-                    "the old tool restores the last write",
-                    () -> old.runScript(output, "zkRestore.sh", "--to-zxid", zxid, state, target) == 0);
-
-            restart(false);
-            TwoEnsembles.until(
-                    "the old tool refuses the next view",
-                    () -> old.runScript(output, "zkRestore.sh", "--verify", state) != 0);
-            assertTrue(Files.readString(output).contains("feature level 3"), Files.readString(output));
-        }
-
-        killServer();
-        start(old.install(options("old")));
-        TreeText.assertSame(expected, TreeText.of(client));
-    }
-
-    /** After the first checkpoint, a backup begins within the first view. */
-    private void awaitCheckpoint() throws Exception {
-        TwoEnsembles.until("a checkpoint is written", () -> Release.metric(server, "zk_cnt_state_checkpoint_us") > 0);
     }
 
     /** Restores with this build's script, into the data directory of the server {@code name}. */
