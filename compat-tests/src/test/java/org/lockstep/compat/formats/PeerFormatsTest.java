@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.codec.MessageCodec;
@@ -110,6 +112,12 @@ class PeerFormatsTest {
                 new Message.ClockReading(1000, 1_700_000_000_000L, Message.ClockReading.NOT_AGREED));
     }
 
+    private static Stream<Class<?>> kindsOf(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(PeerFormatsTest::kindsOf)
+                : Stream.of(type);
+    }
+
     static Message promise(Progress progress) {
         return new Message.Promise(8, BALLOT, Report.withoutBase(7), Ballot.NONE, null, progress);
     }
@@ -170,7 +178,7 @@ class PeerFormatsTest {
 
     @Test
     void everyKindOfMessageHasASample() {
-        Set<Class<?>> missing = new HashSet<>(List.of(Message.class.getPermittedSubclasses()));
+        Set<Class<?>> missing = kindsOf(Message.class).collect(Collectors.toCollection(HashSet::new));
         messagesOfLevel1().forEach(message -> missing.remove(message.getClass()));
         messagesOfLevel2().forEach(message -> missing.remove(message.getClass()));
         clockMessages().forEach(message -> missing.remove(message.getClass()));

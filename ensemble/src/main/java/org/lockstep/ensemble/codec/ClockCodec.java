@@ -11,20 +11,19 @@ final class ClockCodec {
 
     private ClockCodec() {}
 
-    /** Returns false for any other kind of message. */
-    static boolean encode(Message message, WireWriter out) {
-        if (message instanceof Message.ClockQuery query) {
-            out.putByte(QUERY);
-            out.putLong(query.sentAt());
-        } else if (message instanceof Message.ClockReading reading) {
-            out.putByte(READING);
-            out.putLong(reading.queriedAt());
-            out.putLong(reading.wallMillis());
-            out.putLong(reading.agreedMicros());
-        } else {
-            return false;
+    static void encode(Message.Clock message, WireWriter out) {
+        switch (message) {
+            case Message.ClockQuery query -> {
+                out.putByte(QUERY);
+                out.putLong(query.sentAt());
+            }
+            case Message.ClockReading reading -> {
+                out.putByte(READING);
+                out.putLong(reading.queriedAt());
+                out.putLong(reading.wallMillis());
+                out.putLong(reading.agreedMicros());
+            }
         }
-        return true;
     }
 
     static Message readQuery(WireReader in) throws MalformedMessageException {

@@ -21,42 +21,35 @@ final class FollowingCodec {
 
     private FollowingCodec() {}
 
-    /** False when it is no message of this kind. */
-    static boolean encode(Message message, WireWriter out) {
-        if (message instanceof Message.Follow follow) {
-            begin(out, FOLLOW, follow.stream());
-            writePosition(out, follow.from());
-        } else if (message instanceof Message.Feed feed) {
-            begin(out, FEED, feed.stream());
-            writeFeed(out, feed);
-        } else if (message instanceof Message.Behind behind) {
-            begin(out, BEHIND, behind.stream());
-        } else if (message instanceof Message.FeedAck ack) {
-            begin(out, FEED_ACK, ack.stream());
-            writePosition(out, ack.applied());
-        } else if (message instanceof Message.Forward forward) {
-            begin(out, FORWARD, forward.stream());
-            out.putUnsigned(forward.sequence());
-        } else if (message instanceof Message.CloseForwards close) {
-            begin(out, CLOSE_FORWARDS, close.stream());
-            out.putUnsigned(close.viewId());
-            Fields.writeMember(out, close.observer());
-        } else if (message instanceof Message.ForwardsClosed closed) {
-            begin(out, FORWARDS_CLOSED, closed.stream());
-            out.putUnsigned(closed.viewId());
-            Fields.writeMember(out, closed.observer());
-            out.putIndex(closed.lastIndex());
-        } else if (message instanceof Message.Fenced fenced) {
-            begin(out, FENCED, fenced.stream());
-        } else {
-            return false;
+    static void encode(Message.ToFeeder message, WireWriter out) {
+        switch (message) {
+            case Message.Follow follow -> writePosition(begin(out, FOLLOW, follow.stream()), follow.from());
+            case Message.FeedAck ack -> writePosition(begin(out, FEED_ACK, ack.stream()), ack.applied());
+            case Message.Forward forward -> begin(out, FORWARD, forward.stream()).putUnsigned(forward.sequence());
+            case Message.CloseForwards close -> {
+                begin(out, CLOSE_FORWARDS, close.stream()).putUnsigned(close.viewId());
+                Fields.writeMember(out, close.observer());
+            }
+            case Message.ForwardsClosed closed -> {
+                begin(out, FORWARDS_CLOSED, closed.stream()).putUnsigned(closed.viewId());
+                Fields.writeMember(out, closed.observer());
+                out.putIndex(closed.lastIndex());
+            }
         }
-        return true;
     }
 
-    private static void begin(WireWriter out, int type, long stream) {
+    static void encode(Message.ToFollower message, WireWriter out) {
+        switch (message) {
+            case Message.Feed feed -> writeFeed(begin(out, FEED, feed.stream()), feed);
+            case Message.Behind behind -> begin(out, BEHIND, behind.stream());
+            case Message.Fenced fenced -> begin(out, FENCED, fenced.stream());
+        }
+    }
+
+    private static WireWriter begin(WireWriter out, int type, long stream) {
         out.putByte(type);
         out.putUnsigned(stream);
+        return out;
     }
 
     private static void writeFeed(WireWriter out, Message.Feed feed) {

@@ -29,26 +29,24 @@ final class LagCodec {
 
     private LagCodec() {}
 
-    /** Returns false for any other kind of message. */
-    static boolean encode(Message message, WireWriter out) {
-        if (message instanceof Message.Ping ping) {
-            out.putByte(PING);
-            out.putLong(ping.sentAt());
-            out.putFlag(ping.isAnswer());
-        } else if (message instanceof Message.Lag lag) {
-            out.putByte(LAG);
-            out.putUnsigned(lag.reasons().size());
-            lag.reasons().forEach((serverId, reason) -> {
-                out.putUnsigned(serverId);
-                out.putUnsigned(REASONS.indexOf(reason));
-            });
-        } else if (message instanceof Message.CommitLimit limit) {
-            out.putByte(COMMIT_LIMIT);
-            out.putUnsigned(limit.nanos());
-        } else {
-            return false;
-        }
-        return true;
+    static void encode(Message.Ping ping, WireWriter out) {
+        out.putByte(PING);
+        out.putLong(ping.sentAt());
+        out.putFlag(ping.isAnswer());
+    }
+
+    static void encode(Message.Lag lag, WireWriter out) {
+        out.putByte(LAG);
+        out.putUnsigned(lag.reasons().size());
+        lag.reasons().forEach((serverId, reason) -> {
+            out.putUnsigned(serverId);
+            out.putUnsigned(REASONS.indexOf(reason));
+        });
+    }
+
+    static void encode(Message.CommitLimit limit, WireWriter out) {
+        out.putByte(COMMIT_LIMIT);
+        out.putUnsigned(limit.nanos());
     }
 
     static Message readPing(WireReader in) throws MalformedMessageException {

@@ -53,47 +53,48 @@ public final class MessageCodec {
     /**
      * Appends {@code message} to {@code out}, but for the {@link #payload} that must follow it.
      *
-     * @throws IllegalArgumentException for a view of more than 64 members, and a kind of message that has no encoding
+     * @throws IllegalArgumentException for a view of more than 64 members
      */
     public static void encode(Message message, WireWriter out) {
-        if (message instanceof Message.Data data) {
-            encode(data, out);
-        } else if (message instanceof Message.RowUpdate update) {
-            out.putByte(ROW);
-            Fields.writeRow(out, update.row());
-        } else if (message instanceof Message.Resume resume) {
-            out.putByte(RESUME);
-            out.putUnsigned(resume.viewId());
-            out.putIndex(resume.received());
-            out.putFlag(resume.ask());
-        } else if (message instanceof Message.Status status) {
-            boolean hasLineage = !status.lineage().histories().isEmpty();
-            out.putByte(hasLineage ? STATUS_WITH_LINEAGE : STATUS);
-            out.putUnsigned(status.liveViewId());
-            out.putUnsigned(status.decidedViewId());
-            out.putFlag(status.blank());
-            out.putFlag(status.cutOff());
-            out.putFlag(status.answers());
-            if (hasLineage) {
-                LineageCodec.write(out, status.lineage());
+        switch (message) {
+            case Message.Data data -> encode(data, out);
+            case Message.RowUpdate update -> Fields.writeRow(begin(out, ROW), update.row());
+            case Message.Lease lease -> encode(lease, out);
+            case Message.Ping ping -> LagCodec.encode(ping, out);
+            case Message.ToFeeder toFeeder -> FollowingCodec.encode(toFeeder, out);
+            case Message.ToFollower toFollower -> FollowingCodec.encode(toFollower, out);
+            case Message.Clock clock -> ClockCodec.encode(clock, out);
+            case Message.Lag lag -> LagCodec.encode(lag, out);
+            case Message.CommitLimit limit -> LagCodec.encode(limit, out);
+            case Message.Resume resume -> {
+                begin(out, RESUME).putUnsigned(resume.viewId());
+                out.putIndex(resume.received());
+                out.putFlag(resume.ask());
             }
-        } else if (message instanceof Message.Lease lease) {
-            out.putByte(lease.nanos() == 0 ? LEASE : TIMED_LEASE);
-            out.putUnsigned(lease.asked());
-            out.putUnsigned(lease.granted());
-            out.putLong(lease.grantedTo());
-            if (lease.nanos() != 0) {
-                out.putUnsigned(lease.nanos() - 1);
+            case Message.Status status -> encode(status, out);
+            case Message.Settings sent -> SettingsCodec.write(begin(out, SETTINGS), sent.settings());
+            case Message.Decided decided -> Fields.writeView(begin(out, DECIDED), decided.view());
+            case Message.Prepare prepare -> Fields.writeViewOrNone(begin(out, PREPARE, prepare.viewId(), prepare.ballot()), prepare.previous());
+            case Message.Promise promise -> encode(promise, out);
+            case Message.Refused refused -> begin(out, REFUSED, refused.viewId(), refused.promised());
+            case Message.Accept accept -> Fields.writeView(begin(out, ACCEPT, accept.viewId(), accept.ballot()), accept.value());
+            case Message.Accepted accepted -> begin(out, ACCEPTED, accepted.viewId(), accepted.ballot());
+            case Message.Obstacle obstacle -> {
+                begin(out, OBSTACLE).putUnsigned(obstacle.viewId());
+                out.putText(obstacle.text());
             }
-        } else if (message instanceof Message.Settings sent) {
-            out.putByte(SETTINGS);
-            SettingsCodec.write(out, sent.settings());
-        } else if (message instanceof Message.Decided decided) {
-            out.putByte(DECIDED);
-            Fields.writeView(out, decided.view());
-        } else if (!encodeElection(message, out) && !encodeJoining(message, out) && !FollowingCodec.encode(message, out)
-                && !LagCodec.encode(message, out) && !ClockCodec.encode(message, out)) {
-            throw new IllegalArgumentException("no encoding for " + message);
+            case Message.JoinRequest request -> encode(request, out);
+            case Message.TransferRequest request -> {
+                Fields.writeView(begin(out, TRANSFER_REQUEST, request.ballot(), request.attempt()), request.value());
+                out.putUnsigned(request.joinerId());
+            }
+            case Message.Transfer transfer -> Fields.writeView(begin(out, TRANSFER, transfer.ballot(), transfer.attempt()), transfer.value());
+            case Message.JoinReady ready -> begin(out, JOIN_READY, ready.ballot(), ready.attempt()).putUnsigned(ready.viewId());
+            case Message.Lacking lacking -> {
+                begin(out, LACKING).putUnsigned(lacking.viewId());
+                Fields.writeTrim(out, lacking.has());
+                Fields.writeTrim(out, lacking.end());
+            }
         }
     }
 
@@ -106,77 +107,66 @@ public final class MessageCodec {
         out.putUnsigned(position.index() - data.previousIndex());
     }
 
-    private static boolean encodeElection(Message message, WireWriter out) {
-        if (message instanceof Message.Prepare prepare) {
-            begin(out, PREPARE, prepare.viewId(), prepare.ballot());
-            Fields.writeViewOrNone(out, prepare.previous());
-        } else if (message instanceof Message.Promise promise) {
-            boolean hasProgress = !promise.progress().equals(Progress.NONE);
-            int type = promise.progress().closedCleanly() ? PROMISE_AFTER_CLEAN_CLOSE : hasProgress ? PROMISE_WITH_PROGRESS : PROMISE;
-            int extentType = ProgressCodec.hasSlots(promise.progress()) ? PROMISE_WITH_SLOTS : PROMISE_WITH_EXTENT;
-            begin(out, promise.progress().extent() == null ? type : extentType, promise.viewId(), promise.ballot());
-            Fields.writeReport(out, promise.report());
-            Fields.writeBallot(out, promise.acceptedBallot());
-            Fields.writeViewOrNone(out, promise.accepted());
-            if (hasProgress) {
-                ProgressCodec.write(out, promise.progress());
-            }
-        } else if (message instanceof Message.Refused refused) {
-            begin(out, REFUSED, refused.viewId(), refused.promised());
-        } else if (message instanceof Message.Accept accept) {
-            begin(out, ACCEPT, accept.viewId(), accept.ballot());
-            Fields.writeView(out, accept.value());
-        } else if (message instanceof Message.Accepted accepted) {
-            begin(out, ACCEPTED, accepted.viewId(), accepted.ballot());
-        } else if (message instanceof Message.Obstacle obstacle) {
-            out.putByte(OBSTACLE);
-            out.putUnsigned(obstacle.viewId());
-            out.putText(obstacle.text());
-        } else {
-            return false;
+    private static void encode(Message.Status status, WireWriter out) {
+        boolean hasLineage = !status.lineage().histories().isEmpty();
+        out.putByte(hasLineage ? STATUS_WITH_LINEAGE : STATUS);
+        out.putUnsigned(status.liveViewId());
+        out.putUnsigned(status.decidedViewId());
+        out.putFlag(status.blank());
+        out.putFlag(status.cutOff());
+        out.putFlag(status.answers());
+        if (hasLineage) {
+            LineageCodec.write(out, status.lineage());
         }
-        return true;
     }
 
-    private static void begin(WireWriter out, int type, long viewId, Ballot ballot) {
-        out.putByte(type);
-        out.putUnsigned(viewId);
-        Fields.writeBallot(out, ballot);
-    }
-
-    private static boolean encodeJoining(Message message, WireWriter out) {
-        if (message instanceof Message.JoinRequest request) {
-            out.putByte(request.applied() == null ? JOIN_REQUEST : JOIN_REQUEST_WITH_POSITION);
-            out.putUnsigned(request.decidedViewId());
-            out.putFlag(request.ifNeeded());
-            if (request.applied() != null) {
-                FollowingCodec.writePosition(out, request.applied());
-            }
-        } else if (message instanceof Message.TransferRequest request) {
-            begin(out, TRANSFER_REQUEST, request.ballot(), request.attempt());
-            Fields.writeView(out, request.value());
-            out.putUnsigned(request.joinerId());
-        } else if (message instanceof Message.Transfer transfer) {
-            begin(out, TRANSFER, transfer.ballot(), transfer.attempt());
-            Fields.writeView(out, transfer.value());
-        } else if (message instanceof Message.JoinReady ready) {
-            begin(out, JOIN_READY, ready.ballot(), ready.attempt());
-            out.putUnsigned(ready.viewId());
-        } else if (message instanceof Message.Lacking lacking) {
-            out.putByte(LACKING);
-            out.putUnsigned(lacking.viewId());
-            Fields.writeTrim(out, lacking.has());
-            Fields.writeTrim(out, lacking.end());
-        } else {
-            return false;
+    private static void encode(Message.Lease lease, WireWriter out) {
+        out.putByte(lease.nanos() == 0 ? LEASE : TIMED_LEASE);
+        out.putUnsigned(lease.asked());
+        out.putUnsigned(lease.granted());
+        out.putLong(lease.grantedTo());
+        if (lease.nanos() != 0) {
+            out.putUnsigned(lease.nanos() - 1);
         }
-        return true;
     }
 
-    private static void begin(WireWriter out, int type, Ballot ballot, int attempt) {
+    private static void encode(Message.Promise promise, WireWriter out) {
+        boolean hasProgress = !promise.progress().equals(Progress.NONE);
+        int type = promise.progress().closedCleanly() ? PROMISE_AFTER_CLEAN_CLOSE : hasProgress ? PROMISE_WITH_PROGRESS : PROMISE;
+        int extentType = ProgressCodec.hasSlots(promise.progress()) ? PROMISE_WITH_SLOTS : PROMISE_WITH_EXTENT;
+        begin(out, promise.progress().extent() == null ? type : extentType, promise.viewId(), promise.ballot());
+        Fields.writeReport(out, promise.report());
+        Fields.writeBallot(out, promise.acceptedBallot());
+        Fields.writeViewOrNone(out, promise.accepted());
+        if (hasProgress) {
+            ProgressCodec.write(out, promise.progress());
+        }
+    }
+
+    private static void encode(Message.JoinRequest request, WireWriter out) {
+        out.putByte(request.applied() == null ? JOIN_REQUEST : JOIN_REQUEST_WITH_POSITION);
+        out.putUnsigned(request.decidedViewId());
+        out.putFlag(request.ifNeeded());
+        if (request.applied() != null) {
+            FollowingCodec.writePosition(out, request.applied());
+        }
+    }
+
+    private static WireWriter begin(WireWriter out, int type) {
         out.putByte(type);
+        return out;
+    }
+
+    private static WireWriter begin(WireWriter out, int type, long viewId, Ballot ballot) {
+        begin(out, type).putUnsigned(viewId);
         Fields.writeBallot(out, ballot);
+        return out;
+    }
+
+    private static WireWriter begin(WireWriter out, int type, Ballot ballot, int attempt) {
+        Fields.writeBallot(begin(out, type), ballot);
         out.putUnsigned(attempt);
+        return out;
     }
 
     /** What follows the encoded message, or null; the slot's own array, not a copy. */

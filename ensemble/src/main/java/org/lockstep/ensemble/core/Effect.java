@@ -2,164 +2,48 @@ package org.lockstep.ensemble.core;
 
 import java.util.List;
 
-/**
- * What the driver must do after a step, in the order given. Effects come in three families. Each has an executor with one method
- * per effect, so a driver that overlooks a new effect does not compile.
- */
+/** What the driver must do after a step, in the order given. Effects come in three families, besides notes. */
 public sealed interface Effect {
-    void sortInto(Families families);
-
-    /** Receives effects by their family. */
-    interface Families {
-        void network(Network effect);
-
-        void log(Log effect);
-
-        void apply(Apply effect);
-
-        void note(Note note);
-    }
-
     /** Concerns other servers, and is done at once. */
-    sealed interface Network extends Effect {
-        void runOn(Executor executor);
-
-        @Override
-        default void sortInto(Families families) {
-            families.network(this);
-        }
-
-        /** Has a method for each effect of this family. */
-        interface Executor {
-            void send(Send effect);
-
-            void setPeers(Peers effect);
-
-            void oweRows(OweRows effect);
-
-            void sendTransfer(SendTransfer effect);
-
-            void stage(Stage effect);
-
-            void fetchState(FetchState effect);
-
-            void stopFetching(StopFetching effect);
-
-            void readLog(ReadLog effect);
-
-            void readMissing(ReadMissing effect);
-        }
-    }
+    sealed interface Network extends Effect {}
 
     /** Is done by the log, in order; the core is told when it is. */
-    sealed interface Log extends Effect {
-        void runOn(Executor executor);
-
-        @Override
-        default void sortInto(Families families) {
-            families.log(this);
-        }
-
-        /** Has a method for each effect of this family. */
-        interface Executor {
-            void secure(Secure effect);
-
-            void flush(Flush effect);
-
-            void flushAll(FlushAll effect);
-
-            void store(Store effect);
-
-            void install(Install effect);
-        }
-    }
+    sealed interface Log extends Effect {}
 
     /** Concerns the state or the clients, and is done in order with the deliveries, possibly later. */
-    sealed interface Apply extends Effect {
-        void runOn(Executor executor);
-
-        @Override
-        default void sortInto(Families families) {
-            families.apply(this);
-        }
-
-        /** Has a method for each effect of this family. */
-        interface Executor {
-            void deliver(Deliver effect);
-
-            void beginView(BeginView effect);
-
-            void followView(FollowView effect);
-
-            void standsIn(StandsIn effect);
-
-            void flushedEverywhere(FlushedEverywhere effect);
-
-            void roleChanged(RoleChanged effect);
-        }
-    }
+    sealed interface Apply extends Effect {}
 
     /** Send when the record {@code afterRecord} is on the medium; 0: at once. To itself as well: the driver loops it back. */
-    record Send(int serverId, Message message, long afterRecord) implements Network {
-        @Override
-        public void runOn(Network.Executor executor) {
-            executor.send(this);
-        }
-    }
+    record Send(int serverId, Message message, long afterRecord) implements Network {}
 
     /**
      * Put the slot into the log; {@code EnsembleMember.secured} when the death of this process cannot take it any more, and under
      * {@code durable} {@code EnsembleMember.logDone} when it is on the medium. Slots are secured in the order given.
      */
-    record Secure(Slot slot) implements Log {
-        @Override
-        public void runOn(Log.Executor executor) {
-            executor.secure(this);
-        }
-    }
+    record Secure(Slot slot) implements Log {}
 
     /**
      * Lazy policies: put the <i>stable prefix</i> of the log up to this place on the medium; {@code EnsembleMember.logDone}
      * then.
      */
-    record Flush(long viewId, long upTo) implements Log {
-        @Override
-        public void runOn(Log.Executor executor) {
-            executor.flush(this);
-        }
-    }
+    record Flush(long viewId, long upTo) implements Log {}
 
     /**
      * Fsyncs every appended slot, after all earlier effects. {@code EnsembleMember.logDone} reports the completion.
      *
      * @param isProbe whether to commit something in any case, which shows how fast the disk is
      */
-    record FlushAll(long token, boolean isProbe) implements Log {
-        @Override
-        public void runOn(Log.Executor executor) {
-            executor.flushAll(this);
-        }
-    }
+    record FlushAll(long token, boolean isProbe) implements Log {}
 
     /** Store and flush the voter's memory; {@code EnsembleMember.logDone} then. */
-    record Store(long recordNumber, AcceptorRecord value) implements Log {
-        @Override
-        public void runOn(Log.Executor executor) {
-            executor.store(this);
-        }
-    }
+    record Store(long recordNumber, AcceptorRecord value) implements Log {}
 
     /**
      * In one transaction make the log that of {@code view}, written by {@code as}, and flush it; {@link
      * EnsembleMember#logDone} then. The base comes from the log itself, cut at the view's trim, or from what was staged,
      * or is empty.
      */
-    record Install(long recordNumber, ViewRecord view, MemberId as, Base base) implements Log {
-        @Override
-        public void runOn(Log.Executor executor) {
-            executor.install(this);
-        }
-    }
+    record Install(long recordNumber, ViewRecord view, MemberId as, Base base) implements Log {}
 
     /** Where the base of an installed view comes from. */
     enum Base { LOG, STAGED, EMPTY }
@@ -170,53 +54,28 @@ public sealed interface Effect {
      * @param own it is what {@code EnsembleMember.submit} was given at this process; own slots are delivered in the order of
      *     the submits, each once
      */
-    record Deliver(Slot slot, boolean own) implements Apply {
-        @Override
-        public void runOn(Apply.Executor executor) {
-            executor.deliver(this);
-        }
-    }
+    record Deliver(Slot slot, boolean own) implements Apply {}
 
     /**
      * A view begins at this member; everything before it was delivered, or is in the log just installed when {@code
      * fromDisk}.
      */
-    record BeginView(ViewRecord view, boolean fromDisk) implements Apply {
-        @Override
-        public void runOn(Apply.Executor executor) {
-            executor.beginView(this);
-        }
-    }
+    record BeginView(ViewRecord view, boolean fromDisk) implements Apply {}
 
     /** Everything delivered up to this place is on the medium of every member of the view: barriers up to here are complete. */
-    record FlushedEverywhere(long viewId, long upTo) implements Apply {
-        @Override
-        public void runOn(Apply.Executor executor) {
-            executor.flushedEverywhere(this);
-        }
-    }
+    record FlushedEverywhere(long viewId, long upTo) implements Apply {}
 
     /**
      * Follower (learner, observer): the view begins here, decided, and everything before it was delivered. The state machine is
      * told; the process is no member of the view.
      */
-    record FollowView(ViewRecord view) implements Apply {
-        @Override
-        public void runOn(Apply.Executor executor) {
-            executor.followView(this);
-        }
-    }
+    record FollowView(ViewRecord view) implements Apply {}
 
     /**
      * Observer: what is applied here stands in the midst of this view, whose beginning this process has not seen. Comes before
      * it serves.
      */
-    record StandsIn(ViewRecord view) implements Apply {
-        @Override
-        public void runOn(Apply.Executor executor) {
-            executor.standsIn(this);
-        }
-    }
+    record StandsIn(ViewRecord view) implements Apply {}
 
     /**
      * Follower: what this process has applied is no use, or too old: copy the state of {@code feederId} as it stands at some
@@ -224,31 +83,16 @@ public sealed interface Effect {
      * Input.FetchFailed} when it cannot be had. Another one of these, or {@link StopFetching}, ends the copying under
      * way.
      */
-    record FetchState(int feederId, long stream) implements Network {
-        @Override
-        public void runOn(Network.Executor executor) {
-            executor.fetchState(this);
-        }
-    }
+    record FetchState(int feederId, long stream) implements Network {}
 
     /** The copy that {@link FetchState} began is not needed any more, and must not replace the own state. */
-    record StopFetching() implements Network {
-        @Override
-        public void runOn(Network.Executor executor) {
-            executor.stopFetching(this);
-        }
-    }
+    record StopFetching() implements Network {}
 
     /**
      * Feeder: read what follows {@code after} from the log, views and slots, up to and including {@code upTo} and about {@code
      * bytesMax} bytes, at least one slot; {@link Input.LogRead} then.
      */
-    record ReadLog(int followerId, long stream, Position after, Position upTo, int bytesMax) implements Network {
-        @Override
-        public void runOn(Network.Executor executor) {
-            executor.readLog(this);
-        }
-    }
+    record ReadLog(int followerId, long stream, Position after, Position upTo, int bytesMax) implements Network {}
 
     /**
      * Read slots of the view that {@code lacking} names, from this process's log: those that it has, of each sender behind {@code
@@ -256,12 +100,7 @@ public sealed interface Effect {
      * Input.MissingRead}
      * then.
      */
-    record ReadMissing(int serverId, Message.Lacking lacking) implements Network {
-        @Override
-        public void runOn(Network.Executor executor) {
-            executor.readMissing(this);
-        }
-    }
+    record ReadMissing(int serverId, Message.Lacking lacking) implements Network {}
 
     /**
      * Send the joiner the base of the value, from this member's log cut by the value's trim. The coordinator asks again until the
@@ -269,12 +108,7 @@ public sealed interface Effect {
      *
      * @param fromCopy whether to read the copy instead of the log
      */
-    record SendTransfer(Message.TransferRequest request, boolean fromCopy) implements Network {
-        @Override
-        public void runOn(Network.Executor executor) {
-            executor.sendTransfer(this);
-        }
-    }
+    record SendTransfer(Message.TransferRequest request, boolean fromCopy) implements Network {}
 
     /**
      * Write what was transferred beside the log and flush it; {@link Input.Staged} then. Staging adds: what was
@@ -282,12 +116,7 @@ public sealed interface Effect {
      * before and its slots, and differ in the trim.) For a value that only a few accepted may come back in a later ballot,
      * after another one was staged. If this process is the value's source, it stages what its own copy holds.
      */
-    record Stage(Message.Transfer transfer) implements Network {
-        @Override
-        public void runOn(Network.Executor executor) {
-            executor.stage(this);
-        }
-    }
+    record Stage(Message.Transfer transfer) implements Network {}
 
     /**
      * The role has changed. Clients are served according to it from this point among the deliveries.
@@ -300,11 +129,6 @@ public sealed interface Effect {
      * @param decided the newest view known to be decided, or null
      */
     record RoleChanged(Role previous, Role role, String cause, ViewRecord decided) implements Apply {
-        @Override
-        public void runOn(Apply.Executor executor) {
-            executor.roleChanged(this);
-        }
-
         public boolean joinsView() {
             return role.isInView() && !previous.isInView();
         }
@@ -319,12 +143,7 @@ public sealed interface Effect {
      * Some members are owed the own row: pass {@link Input.PayRows} after this delay.
      * It may have gone along with something else by then.
      */
-    record OweRows(long delayNanos) implements Network {
-        @Override
-        public void runOn(Network.Executor executor) {
-            executor.oweRows(this);
-        }
-    }
+    record OweRows(long delayNanos) implements Network {}
 
     /**
      * These are the other servers from here on: connect to those that are new, and stop dialing those that are gone.
@@ -332,21 +151,11 @@ public sealed interface Effect {
      * @param addresses ascending by their ids; a server whose address no {@link Roster} has told is missing
      */
     record Peers(List<PeerAddress> addresses) implements Network {
-        @Override
-        public void runOn(Network.Executor executor) {
-            executor.setPeers(this);
-        }
-
         public Peers {
             addresses = List.copyOf(addresses);
         }
     }
 
     /** Something for the log of the server. */
-    record Note(String text, boolean isWarning) implements Effect {
-        @Override
-        public void sortInto(Families families) {
-            families.note(this);
-        }
-    }
+    record Note(String text, boolean isWarning) implements Effect {}
 }

@@ -7,6 +7,12 @@ import org.jspecify.annotations.Nullable;
 /** What a driver tells the core, apart from time, messages, writes and the results of {@link Effect.Log}. */
 @NullMarked
 public sealed interface Input {
+    /** Is ignored outside the view. */
+    sealed interface OfMember extends Input {}
+
+    /** Is ignored in the view. */
+    sealed interface OfOutsider extends Input {}
+
     /** What this server's configuration asks for. Until the first one, it holds the ensemble at feature level 1. */
     record Configure(ServerSettings settings) implements Input {}
 
@@ -55,31 +61,31 @@ public sealed interface Input {
     record ProcessGone(MemberId process) implements Input {}
 
     /** The driver cannot take this feed now. It is sent again later. */
-    record SkippedFeed(MemberId from, Message.Feed feed) implements Input {}
+    record SkippedFeed(MemberId from, Message.Feed feed) implements OfOutsider {}
 
     /** The base of {@link Effect.Stage} is fsynced. */
-    record Staged(Message.Transfer transfer) implements Input {}
+    record Staged(Message.Transfer transfer) implements OfOutsider {}
 
     /** {@link Effect.FetchState} has failed, and the own state is unchanged. */
-    record FetchFailed(long stream) implements Input {}
+    record FetchFailed(long stream) implements OfOutsider {}
 
     /** The answer to {@link Effect.ReadLog}, without a gap. Null if the log does not continue that position. */
-    record LogRead(int followerId, long stream, @Nullable LogRange range) implements Input {}
+    record LogRead(int followerId, long stream, @Nullable LogRange range) implements OfMember {}
 
     /** The answer to {@link Effect.ReadMissing}: each sender's slots after those that the server has, without a gap. */
-    record MissingRead(int serverId, Message.Lacking lacking, List<Slot> slots) implements Input {}
+    record MissingRead(int serverId, Message.Lacking lacking, List<Slot> slots) implements OfOutsider {}
 
     /** A barrier was delivered at {@code upTo}. Every member now fsyncs, and one whose disk stalls is voted out. */
-    record Barrier(long viewId, long upTo) implements Input {}
+    record Barrier(long viewId, long upTo) implements OfMember {}
 
     /** Too much is delivered and not fsynced here, so the log is to be fsynced as far as {@code upTo}. */
-    record RequestFlush(long viewId, long upTo) implements Input {}
+    record RequestFlush(long viewId, long upTo) implements OfMember {}
 
     /** Begins another view with the same members, for instance because this one's zxids run out. */
-    record PlanViewChange() implements Input {}
+    record PlanViewChange() implements OfMember {}
 
     /** The delay of {@link Effect.OweRows} is over, so the own row goes to the members that lack it. */
-    record PayRows() implements Input {}
+    record PayRows() implements OfMember {}
 
     /** The transport treats a silent connection as broken, so heartbeats must not slow down while nobody writes. */
     record SteadyHeartbeat() implements Input {}

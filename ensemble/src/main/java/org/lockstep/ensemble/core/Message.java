@@ -11,6 +11,23 @@ import java.util.TreeMap;
  * connection's handshake named, so nothing of a dead process arrives after the first word of its successor.
  */
 public sealed interface Message {
+    /** An answer to a coordinator. */
+    sealed interface Answer extends Message {
+        /** The view that is being elected. */
+        long viewId();
+    }
+
+    /** To a member that feeds the log to others. */
+    sealed interface ToFeeder extends Message {}
+
+    /** From a feeder to its follower. */
+    sealed interface ToFollower extends Message {
+        long stream();
+    }
+
+    /** The driver handles these; the core never sees them. */
+    sealed interface Clock extends Message {}
+
     /**
      * A data slot of the sender, or, in answer to {@link Lacking}, of anybody. {@code previousIndex} is the data slot before
      * it of who wrote it, -1 for none: a gap shows.
@@ -56,7 +73,7 @@ public sealed interface Message {
     record Prepare(long viewId, Ballot ballot, ViewRecord previous) implements Message {}
 
     /** The answer to a prepare, sent when it is stored. */
-    record Promise(long viewId, Ballot ballot, Report report, Ballot acceptedBallot, ViewRecord accepted, Progress progress) implements Message {
+    record Promise(long viewId, Ballot ballot, Report report, Ballot acceptedBallot, ViewRecord accepted, Progress progress) implements Answer {
         /** Without progress, as before protocol version 4. */
         public Promise(long viewId, Ballot ballot, Report report, Ballot acceptedBallot, ViewRecord accepted) {
             this(viewId, ballot, report, acceptedBallot, accepted, Progress.NONE);
@@ -64,13 +81,13 @@ public sealed interface Message {
     }
 
     /** A prepare or an accept came with a ballot below {@code promised}. */
-    record Refused(long viewId, Ballot promised) implements Message {}
+    record Refused(long viewId, Ballot promised) implements Answer {}
 
     /** Phase two. */
     record Accept(long viewId, Ballot ballot, ViewRecord value) implements Message {}
 
     /** The answer to an accept, sent when it is stored. */
-    record Accepted(long viewId, Ballot ballot) implements Message {}
+    record Accepted(long viewId, Ballot ballot) implements Answer {}
 
     /** Why the sender cannot have the view {@code viewId} decided, and what helps. It is only shown to operators. */
     record Obstacle(long viewId, String text) implements Message {}
@@ -97,8 +114,8 @@ public sealed interface Message {
     /** Measures a round trip. The answer repeats {@code sentAt}, which is by the clock of who asked. */
     record Ping(long sentAt, boolean isAnswer) implements Message {}
 
-    /** Asks for the receiver's clocks. The driver handles this and the answer; the core never sees them. */
-    record ClockQuery(long sentAt) implements Message {}
+    /** Asks for the receiver's clocks. */
+    record ClockQuery(long sentAt) implements Clock {}
 
     /**
      * The answer to a {@link ClockQuery}. Both times count from 1970.
@@ -107,7 +124,7 @@ public sealed interface Message {
      * @param wallMillis the sender's own wall clock
      * @param agreedMicros the ensemble's time as the sender knows it, or {@link #NOT_AGREED}
      */
-    record ClockReading(long queriedAt, long wallMillis, long agreedMicros) implements Message {
+    record ClockReading(long queriedAt, long wallMillis, long agreedMicros) implements Clock {
         public static final long NOT_AGREED = Long.MIN_VALUE;
     }
 
@@ -150,7 +167,7 @@ public sealed interface Message {
     record Transfer(Ballot ballot, int attempt, ViewRecord value, Object content) implements Message {}
 
     /** Joiner to coordinator: the base of the value of this attempt is staged and flushed. */
-    record JoinReady(Ballot ballot, int attempt, long viewId) implements Message {}
+    record JoinReady(Ballot ballot, int attempt, long viewId) implements Answer {}
 
     /**
      * The source of a restart to all others: of the view {@code viewId}, which nobody lives in, I have {@code has}, and it is
@@ -164,7 +181,7 @@ public sealed interface Message {
      * @param stream drawn by the follower, higher each time; what carries another number belongs to an earlier subscription
      * @param from the place up to which the follower has applied; {@link Position#START} for nothing
      */
-    record Follow(long stream, Position from) implements Message {}
+    record Follow(long stream, Position from) implements ToFeeder {}
 
     /**
      * Feeder to follower: what follows {@code after} in the order, all of it decided or stable. A view begins before its first
@@ -178,13 +195,13 @@ public sealed interface Message {
      *     when nothing is known
      */
     record Feed(long stream, Position after, List<ViewRecord> views, List<Slot> slots, boolean near, Position flushed)
-            implements Message {}
+            implements ToFollower {}
 
     /** Feeder to follower: its log does not reach back so far, or does not continue what is there; the state must be copied. */
-    record Behind(long stream) implements Message {}
+    record Behind(long stream) implements ToFollower {}
 
     /** Follower to feeder: applied up to here. Opens the feeder's window, says that the follower lives. */
-    record FeedAck(long stream, Position applied) implements Message {}
+    record FeedAck(long stream, Position applied) implements ToFeeder {}
 
     /**
      * Observer to feeder: put this into your next slot. The first one after {@link Fenced} continues what the observer has
@@ -192,20 +209,20 @@ public sealed interface Message {
      *
      * @param sequence counted by the observer's process from 1 on
      */
-    record Forward(long stream, long sequence, byte[] payload) implements Message {}
+    record Forward(long stream, long sequence, byte[] payload) implements ToFeeder {}
 
     /**
      * Feeder to the other members of the view {@code viewId}: this observer now writes through me; take nothing more from it of
      * streams below {@code stream}, forget what waits, and say what is in slots already.
      */
-    record CloseForwards(long viewId, MemberId observer, long stream) implements Message {}
+    record CloseForwards(long viewId, MemberId observer, long stream) implements ToFeeder {}
 
     /** The answer: the last own slot of this view that carries anything of the observer's earlier streams, -1 for none. */
-    record ForwardsClosed(long viewId, MemberId observer, long stream, long lastIndex) implements Message {}
+    record ForwardsClosed(long viewId, MemberId observer, long stream, long lastIndex) implements ToFeeder {}
 
     /**
      * Feeder to observer: whatever it forwarded in earlier streams, to whomever, was fed before this or never will be ordered.
      * Only from here on does the feeder take its forwards.
      */
-    record Fenced(long stream) implements Message {}
+    record Fenced(long stream) implements ToFollower {}
 }

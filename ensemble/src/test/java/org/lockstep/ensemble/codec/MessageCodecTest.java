@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.MemberId;
@@ -42,7 +43,11 @@ class MessageCodecTest {
     void everyKindOfMessageHasAnEncoding() {
         Set<Class<?>> covered = new Samples(1).messages().stream().map(Message::getClass).collect(Collectors.toSet());
 
-        assertEquals(Set.of(Message.class.getPermittedSubclasses()), covered, "kinds of messages that are tested here");
+        assertEquals(Set.copyOf(kindsOf(Message.class).toList()), covered, "kinds of messages that are tested here");
+    }
+
+    private static Stream<Class<?>> kindsOf(Class<?> type) {
+        return type.isSealed() ? Stream.of(type.getPermittedSubclasses()).flatMap(MessageCodecTest::kindsOf) : Stream.of(type);
     }
 
     @Test

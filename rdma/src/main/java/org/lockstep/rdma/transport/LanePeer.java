@@ -203,24 +203,27 @@ final class LanePeer {
     }
 
     void onTalk(MemberId from, LaneTalk word) {
-        if (word instanceof LaneTalk.Hello first) {
-            hello = first;
-            process = from;
-            correctHello();
-            if (!told) {
-                tell(true);
+        switch (word) {
+            case LaneTalk.Hello first -> {
+                hello = first;
+                process = from;
+                correctHello();
+                if (!told) {
+                    tell(true);
+                }
             }
-        } else if (word instanceof LaneTalk.Offer its) {
-            onOffer(its);
-        } else if (word instanceof LaneTalk.Begin begin) {
-            if (link != null && link.number() == begin.number() && link.isOpen() && !link.isReceiving()) {
-                link.beginReceiving(begin.previous(),
-                        transport.sleeps() ? new Notices(link.pair(), transport.loop(), serverId) : null);
-                transport.lanesChanged();
+            case LaneTalk.Offer its -> onOffer(its);
+            case LaneTalk.Begin begin -> {
+                if (link != null && link.number() == begin.number() && link.isOpen() && !link.isReceiving()) {
+                    link.beginReceiving(begin.previous(),
+                            transport.sleeps() ? new Notices(link.pair(), transport.loop(), serverId) : null);
+                    transport.lanesChanged();
+                }
             }
-        } else if (word instanceof LaneTalk.Retire retire) {
-            onRetire(retire);
-            correctHello();
+            case LaneTalk.Retire retire -> {
+                onRetire(retire);
+                correctHello();
+            }
         }
         consider();
     }

@@ -48,20 +48,23 @@ sealed interface LaneTalk {
     /** The encoded form. */
     default byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
-        if (this instanceof Hello hello) {
-            put(out.put((byte) 1), hello.port);
-            out.putInt(hello.ringBytes).put((byte) (hello.wake ? 1 : 0));
-        } else if (this instanceof Offer offer) {
-            offer.memory.encode(out.put((byte) (offer.pair == null ? 3 : 2)).putLong(offer.number).putLong(offer.viewId));
-            if (offer.pair != null) {
-                put(out, offer.pair);
+        switch (this) {
+            case Hello hello -> {
+                put(out.put((byte) 1), hello.port);
+                out.putInt(hello.ringBytes).put((byte) (hello.wake ? 1 : 0));
             }
-        } else if (this instanceof Begin begin) {
-            out.put((byte) 4).putLong(begin.number).putLong(begin.previous);
-        } else if (this instanceof Retire retire) {
-            byte[] why = retire.why.getBytes(StandardCharsets.UTF_8);
-            out.put((byte) 5).putLong(retire.number).put((byte) (retire.over ? 1 : 0));
-            out.put(why, 0, Math.min(why.length, out.remaining()));
+            case Offer offer -> {
+                offer.memory.encode(out.put((byte) (offer.pair == null ? 3 : 2)).putLong(offer.number).putLong(offer.viewId));
+                if (offer.pair != null) {
+                    put(out, offer.pair);
+                }
+            }
+            case Begin begin -> out.put((byte) 4).putLong(begin.number).putLong(begin.previous);
+            case Retire retire -> {
+                byte[] why = retire.why.getBytes(StandardCharsets.UTF_8);
+                out.put((byte) 5).putLong(retire.number).put((byte) (retire.over ? 1 : 0));
+                out.put(why, 0, Math.min(why.length, out.remaining()));
+            }
         }
         byte[] encoded = new byte[out.position()];
         out.get(0, encoded);

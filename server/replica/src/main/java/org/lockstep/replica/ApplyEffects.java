@@ -20,7 +20,7 @@ import org.lockstep.state.Turn;
 
 /** Executes one incarnation's effects on the state and the clients: slots, views and roles. On the main event loop. */
 @NullMarked
-final class ApplyEffects implements Effect.Apply.Executor {
+final class ApplyEffects {
     private final CurrentIncarnation current;
     private final SlotDelivery delivery;
     private final Incarnations incarnations;
@@ -33,8 +33,6 @@ final class ApplyEffects implements Effect.Apply.Executor {
     private final Replay replay;
     private final CatchUp catchUp;
     private final Departure departure;
-    private Turn turn = Turn.ENDLESS;
-    private boolean finished;
 
     ApplyEffects(
             CurrentIncarnation current,
@@ -92,19 +90,20 @@ final class ApplyEffects implements Effect.Apply.Executor {
 
     /** Returns false if {@code slice} ended in the middle of a slot, which must then be passed again. */
     boolean execute(Effect.Apply effect, Turn slice) {
-        turn = slice;
-        finished = true;
-        effect.runOn(this);
-        return finished;
+        switch (effect) {
+            case Effect.Deliver deliver -> {
+                return delivery.deliver(deliver, slice);
+            }
+            case Effect.FlushedEverywhere flushed -> barriers.release(Position.of(flushed.viewId(), flushed.upTo()));
+            case Effect.BeginView begin -> beginView(begin);
+            case Effect.FollowView follow -> followView(follow);
+            case Effect.StandsIn standsIn -> standsIn(standsIn);
+            case Effect.RoleChanged change -> roleChanged(change);
+        }
+        return true;
     }
 
-    @Override
-    public void deliver(Effect.Deliver effect) {
-        finished = delivery.deliver(effect, turn);
-    }
-
-    @Override
-    public void beginView(Effect.BeginView effect) {
+    private void beginView(Effect.BeginView effect) {
         ViewRecord next = effect.view();
         network().setEnsembleId(next.ensembleId());
         network().beginView(next);
@@ -117,8 +116,7 @@ final class ApplyEffects implements Effect.Apply.Executor {
         catchUp.viewBegan(next);
     }
 
-    @Override
-    public void followView(Effect.FollowView effect) {
+    private void followView(Effect.FollowView effect) {
         // An old view may have another id, because a standalone server draws a new one with a new server id.
         ViewRecord decided = current.core().status().decided();
         network().setEnsembleId((decided == null ? effect.view() : decided).ensembleId());
@@ -126,19 +124,12 @@ final class ApplyEffects implements Effect.Apply.Executor {
         catchUp.viewFollowed(effect.view());
     }
 
-    @Override
-    public void standsIn(Effect.StandsIn effect) {
+    private void standsIn(Effect.StandsIn effect) {
         network().setEnsembleId(effect.view().ensembleId());
         view.standsIn(effect.view(), self());
     }
 
-    @Override
-    public void flushedEverywhere(Effect.FlushedEverywhere effect) {
-        barriers.release(Position.of(effect.viewId(), effect.upTo()));
-    }
-
-    @Override
-    public void roleChanged(Effect.RoleChanged change) {
+    private void roleChanged(Effect.RoleChanged change) {
         if (change.role() instanceof Role.Excluded excluded) {
             incarnations.excluded(excluded, change.cause(), change.decided());
         } else if (change.leavesView()) {

@@ -126,7 +126,7 @@ final class CatchUp implements SmallerStateCopy.Transfers {
 
     @Override
     public void stopFetching() {
-        current.get().network().stopFetching(new Effect.StopFetching());
+        current.get().network().execute(new Effect.StopFetching());
     }
 
     /** To be called every {@link CatchUpReports#INTERVAL_MILLIS}. */

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>A <b>turn</b> begins at the end of a round of the event loop in which something came. First what concerns peers and the log
  * is done, since others wait for it; the slots that became stable are applied when the own row has left.
  */
-final class Incarnation implements TransportListener, Effect.Families {
+final class Incarnation implements TransportListener {
     private static final Logger LOG = LoggerFactory.getLogger(Incarnation.class);
     /** After so long others get their turn: peers above all, who would take this server for dead. */
     private static final long APPLY_NANOS_MAX = 10_000_000;
@@ -229,7 +229,9 @@ final class Incarnation implements TransportListener, Effect.Families {
             if (message instanceof Message.Follow) {
                 freshReads.followRequested();
             }
-            if (!clocks.onMessage(from.serverId(), message)) {
+            if (message instanceof Message.Clock clock) {
+                clocks.onMessage(from.serverId(), clock);
+            } else {
                 core.message(from, message, loop.nanoTime());
             }
         } catch (Throwable e) {
@@ -393,7 +395,12 @@ final class Incarnation implements TransportListener, Effect.Families {
         boolean more = true;
         while (more && !over) {
             for (int i = 0; i < asked.size(); i++) {
-                asked.get(i).sortInto(this);
+                switch (asked.get(i)) {
+                    case Effect.Network effect -> network.execute(effect);
+                    case Effect.Log effect -> logEffects.add(effect);
+                    case Effect.Apply effect -> applyInTurn(effect);
+                    case Effect.Note note -> note(note);
+                }
             }
             core.effects().clear();
             logEffects.handOver();
@@ -404,18 +411,7 @@ final class Incarnation implements TransportListener, Effect.Families {
         }
     }
 
-    @Override
-    public void network(Effect.Network effect) {
-        effect.runOn(network);
-    }
-
-    @Override
-    public void log(Effect.Log effect) {
-        logEffects.add(effect);
-    }
-
-    @Override
-    public void apply(Effect.Apply effect) {
+    private void applyInTurn(Effect.Apply effect) {
         if (effect instanceof Effect.Deliver deliver) {
             lastStable = deliver.slot().position();
             fetches.add(deliver.slot());
@@ -424,8 +420,7 @@ final class Incarnation implements TransportListener, Effect.Families {
         count(effect, 1);
     }
 
-    @Override
-    public void note(Effect.Note note) {
+    private void note(Effect.Note note) {
         if (note.isWarning()) {
             Events.warn(LOG, EventTag.PEER, "This server {}", note.text());
         } else {
@@ -435,12 +430,11 @@ final class Incarnation implements TransportListener, Effect.Families {
 
     /** An effect has come that waits to be applied, or ({@code change} is -1) waits no more. */
     private void count(Effect.Apply effect, int change) {
-        if (effect instanceof Effect.Deliver deliver) {
-            stableBytes += change * (long) deliver.slot().payload().length;
-        } else if (effect instanceof Effect.BeginView) {
-            beginningViews += change;
-        } else if (effect instanceof Effect.RoleChanged role && (role.joinsView() || role.leavesView())) {
-            transitions += change;
+        switch (effect) {
+            case Effect.Deliver deliver -> stableBytes += change * (long) deliver.slot().payload().length;
+            case Effect.BeginView _ -> beginningViews += change;
+            case Effect.RoleChanged role -> transitions += role.joinsView() || role.leavesView() ? change : 0;
+            case Effect.FollowView _, Effect.StandsIn _, Effect.FlushedEverywhere _ -> {}
         }
     }
 

@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.replica.checkpoint.Checkpoints;
@@ -32,7 +33,6 @@ final class LogEffects implements LogSide.Listener {
     private final CurrentView view;
     private final OwnBatches own;
     private final BooleanSupplier isQuiet;
-    private final Completions completions = new Completions();
     private final List<Effect> slots = new ArrayList<>();
     private final List<Effect> others = new ArrayList<>();
 
@@ -79,7 +79,7 @@ final class LogEffects implements LogSide.Listener {
             }
             boolean done = append();
             for (int i = 0; done && i < slots.size(); i++) {
-                ((Effect.Log) slots.get(i)).runOn(completions);
+                completed((Effect.Log) slots.get(i));
             }
             slots.clear();
         }
@@ -120,7 +120,7 @@ final class LogEffects implements LogSide.Listener {
         if (!current.get().isOver()) {
             current.get().advance(); // the core times its fsyncs
             for (int i = 0; i < effects.size(); i++) {
-                ((Effect.Log) effects.get(i)).runOn(completions);
+                completed((Effect.Log) effects.get(i));
             }
         }
         checkpoints.logAdvanced();
@@ -134,43 +134,31 @@ final class LogEffects implements LogSide.Listener {
     }
 
     /** What follows when the log has done an effect. The core is told last. */
-    private final class Completions implements Effect.Log.Executor {
-        @Override
-        public void secure(Effect.Secure effect) {
-            Position position = effect.slot().position();
-            if (position.rank() == view.rank()) {
-                own.secured(position);
+    private void completed(Effect.Log effect) {
+        switch (effect) {
+            case Effect.Secure(Slot slot) -> {
+                if (slot.position().rank() == view.rank()) {
+                    own.secured(slot.position());
+                }
+                current.core().logDone(effect);
             }
-            current.core().logDone(effect);
+            case Effect.Flush flush -> {
+                checkpoints.logFlushed(Position.of(flush.viewId(), flush.upTo()));
+                current.core().logDone(effect);
+            }
+            case Effect.FlushAll _ -> current.core().logDone(effect);
+            case Effect.Store store -> recordStored(effect, store.recordNumber());
+            case Effect.Install install -> {
+                checkpoints.logFlushed(CurrentView.endOf(install.view().viewId() - 1));
+                useInstalled(install.view());
+                current.followed().installed();
+                recordStored(effect, install.recordNumber());
+            }
         }
+    }
 
-        @Override
-        public void flush(Effect.Flush effect) {
-            checkpoints.logFlushed(Position.of(effect.viewId(), effect.upTo()));
-            current.core().logDone(effect);
-        }
-
-        @Override
-        public void flushAll(Effect.FlushAll effect) {
-            current.core().logDone(effect);
-        }
-
-        @Override
-        public void store(Effect.Store effect) {
-            recordStored(effect, effect.recordNumber());
-        }
-
-        @Override
-        public void install(Effect.Install effect) {
-            checkpoints.logFlushed(CurrentView.endOf(effect.view().viewId() - 1));
-            useInstalled(effect.view());
-            current.followed().installed();
-            recordStored(effect, effect.recordNumber());
-        }
-
-        private void recordStored(Effect.Log effect, long number) {
-            current.core().logDone(effect);
-            current.get().network().recordStored(number);
-        }
+    private void recordStored(Effect.Log effect, long number) {
+        current.core().logDone(effect);
+        current.get().network().recordStored(number);
     }
 }

@@ -17,7 +17,7 @@ import org.lockstep.replica.view.FreshReads;
 
 /** Executes the network effects of one incarnation, over its connections. On the main event loop. */
 @NullMarked
-final class NetworkEffects implements Effect.Network.Executor {
+final class NetworkEffects {
     private final EnsembleMember core;
     private final FreshReads freshReads;
     private final LongConsumer payRowsLater;
@@ -57,8 +57,21 @@ final class NetworkEffects implements Effect.Network.Executor {
         return transfers;
     }
 
-    @Override
-    public void send(Effect.Send send) {
+    void execute(Effect.Network effect) {
+        switch (effect) {
+            case Effect.Send send -> send(send);
+            case Effect.OweRows owed -> payRowsLater.accept(owed.delayNanos());
+            case Effect.Peers peers -> setPeers(peers);
+            case Effect.SendTransfer transfer -> requireNonNull(transfers).send(transfer);
+            case Effect.Stage stage -> requireNonNull(transfers).stage(stage);
+            case Effect.FetchState fetch -> requireNonNull(transfers).fetch(fetch);
+            case Effect.StopFetching _ -> requireNonNull(transfers).stopFetching();
+            case Effect.ReadLog read -> requireNonNull(transfers).read(read);
+            case Effect.ReadMissing read -> requireNonNull(transfers).read(read);
+        }
+    }
+
+    private void send(Effect.Send send) {
         if (send.afterRecord() <= storedUpTo) {
             sendNow(send);
         } else {
@@ -102,47 +115,11 @@ final class NetworkEffects implements Effect.Network.Executor {
         }
     }
 
-    @Override
-    public void setPeers(Effect.Peers peers) {
+    private void setPeers(Effect.Peers peers) {
         if (transport != null) {
             flush(); // a server that is removed should hear why
             transport.setPeers(peers.addresses());
         }
-    }
-
-    @Override
-    public void oweRows(Effect.OweRows effect) {
-        payRowsLater.accept(effect.delayNanos());
-    }
-
-    @Override
-    public void sendTransfer(Effect.SendTransfer effect) {
-        requireNonNull(transfers).send(effect);
-    }
-
-    @Override
-    public void stage(Effect.Stage effect) {
-        requireNonNull(transfers).stage(effect);
-    }
-
-    @Override
-    public void fetchState(Effect.FetchState effect) {
-        requireNonNull(transfers).fetch(effect);
-    }
-
-    @Override
-    public void stopFetching(Effect.StopFetching effect) {
-        requireNonNull(transfers).stopFetching();
-    }
-
-    @Override
-    public void readLog(Effect.ReadLog effect) {
-        requireNonNull(transfers).read(effect);
-    }
-
-    @Override
-    public void readMissing(Effect.ReadMissing effect) {
-        requireNonNull(transfers).read(effect);
     }
 
     // ---- what the transport must know of views

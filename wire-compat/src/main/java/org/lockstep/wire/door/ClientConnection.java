@@ -666,13 +666,16 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
         // Its sender may close its half of the socket before a long answer has left.
         context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-        if (answer instanceof WordAnswer.Listing listing) {
-            phase = Phase.CLOSING;
-            listings.add(this, context, listing);
-        } else {
-            byte[] text = ((WordAnswer.Text) answer).text().getBytes(StandardCharsets.UTF_8);
-            output.reserve(text.length).writeBytes(text);
-            closeAfterFlush();
+        switch (answer) {
+            case WordAnswer.Listing listing -> {
+                phase = Phase.CLOSING;
+                listings.add(this, context, listing);
+            }
+            case WordAnswer.Text whole -> {
+                byte[] text = whole.text().getBytes(StandardCharsets.UTF_8);
+                output.reserve(text.length).writeBytes(text);
+                closeAfterFlush();
+            }
         }
         return true;
     }

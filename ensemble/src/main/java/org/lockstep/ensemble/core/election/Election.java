@@ -84,26 +84,27 @@ public final class Election {
         acceptor.onFlushedAll(token, active);
     }
 
-    /** An answer to the own attempt; answers in other elections say nothing. Leases hang on the votes as well. */
-    public void onAnswer(MemberId from, Message message) {
-        if (message instanceof Message.Lease lease) {
-            context.leases.onLease(from, lease);
-            if (lease.asked() == 0 && lease.granted() == 0) {
-                acceptor.retryAccept();
-            }
+    /** An acceptance may be waiting for a lease to be returned. */
+    public void onLease(MemberId from, Message.Lease lease) {
+        context.leases.onLease(from, lease);
+        if (lease.asked() == 0 && lease.granted() == 0) {
+            acceptor.retryAccept();
         }
-        if (coordinator == null) {
+    }
+
+    /** An answer to the own attempt; answers in other elections say nothing. */
+    public void onAnswer(MemberId from, Message.Answer answer) {
+        if (coordinator == null || answer.viewId() != viewId()) {
             return;
         }
-        if (message instanceof Message.Promise promise && promise.viewId() == viewId()) {
-            coordinator.onPromise(from, promise);
-        } else if (message instanceof Message.Accepted accepted && accepted.viewId() == viewId()) {
-            coordinator.onAccepted(from, accepted);
-        } else if (message instanceof Message.JoinReady ready && ready.viewId() == viewId()) {
-            coordinator.onJoinReady(from, ready);
-        } else if (message instanceof Message.Refused refused && refused.viewId() == viewId()) {
-            roundMax = Math.max(roundMax, refused.promised().round());
-            coordinator.onRefused(refused.promised());
+        switch (answer) {
+            case Message.Promise promise -> coordinator.onPromise(from, promise);
+            case Message.Accepted accepted -> coordinator.onAccepted(from, accepted);
+            case Message.JoinReady ready -> coordinator.onJoinReady(from, ready);
+            case Message.Refused refused -> {
+                roundMax = Math.max(roundMax, refused.promised().round());
+                coordinator.onRefused(refused.promised());
+            }
         }
     }
 

@@ -318,9 +318,10 @@ public final class ViewChoice {
         if (patient && awaitsPromise) {
             return waitForPromises(votes);
         }
-        RestartChoice.Outcome outcome = chooseRestart(votes, graceIsOver.getAsBoolean());
-        return outcome instanceof RestartChoice.Restart restart ? restartFrom(restart.base(), restart.isHeld(), around)
-                : waitBecause(((RestartChoice.Wait) outcome).reason());
+        return switch (chooseRestart(votes, graceIsOver.getAsBoolean())) {
+            case RestartChoice.Restart(Base base, boolean isHeld) -> restartFrom(base, isHeld, around);
+            case RestartChoice.Wait(String reason) -> waitBecause(reason);
+        };
     }
 
     /** All who are around join from the source; so does the source itself, if it is to get what it lacks. */

@@ -376,29 +376,36 @@ public final class Outside {
                 || catchesUp && context.now - nearAt < context.options.slowTimeoutNanos();
     }
 
-    /** A message of a feeder; false: it is none. */
-    public boolean onMessage(MemberId from, Message message, ViewRecord decided) {
-        if (message instanceof Message.Feed feed) {
-            if (follower.isFromFeeder(from, feed.stream()) && !awaitsRestart.getAsBoolean()) {
-                long before = follower.stream();
-                follower.onFeed(feed, decided == null ? 0 : decided.viewId(), deliver);
-                pauseIfChanged(before);
-                if (bytesSinceJoinRequest >= context.options.windowBytes()) {
-                    askToJoin(decided); // under heavy writes, the members' horizon would pass the last request before the next is due
+    public void onMessage(MemberId from, Message.ToFollower message, ViewRecord decided) {
+        if (!follower.isFromFeeder(from, message.stream())) {
+            return;
+        }
+        switch (message) {
+            case Message.Feed feed -> {
+                if (!awaitsRestart.getAsBoolean()) {
+                    onFeed(feed, decided);
                 }
             }
-        } else if (message instanceof Message.Behind behind) {
-            if (follower.isFromFeeder(from, behind.stream()) && !awaitsRestart.getAsBoolean()) {
-                onBehind(decided);
+            case Message.Behind _ -> {
+                if (!awaitsRestart.getAsBoolean()) {
+                    onBehind(decided);
+                }
             }
-        } else if (message instanceof Message.Fenced fenced) {
-            if (follower.isFromFeeder(from, fenced.stream()) && follower.hasNoGap()) {
-                forwards.onFenced(from.serverId(), fenced.stream());
+            case Message.Fenced fenced -> {
+                if (follower.hasNoGap()) {
+                    forwards.onFenced(from.serverId(), fenced.stream());
+                }
             }
-        } else {
-            return false;
         }
-        return true;
+    }
+
+    private void onFeed(Message.Feed feed, ViewRecord decided) {
+        long before = follower.stream();
+        follower.onFeed(feed, decided == null ? 0 : decided.viewId(), deliver);
+        pauseIfChanged(before);
+        if (bytesSinceJoinRequest >= context.options.windowBytes()) {
+            askToJoin(decided); // under heavy writes, the members' horizon would pass the last request before the next is due
+        }
     }
 
     /** A feed has come that cannot be applied now. */

@@ -12,6 +12,8 @@ import org.lockstep.ensemble.core.MemberStatus;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.Roster;
+import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -263,52 +265,50 @@ public final class EnsembleMember {
             }
             context.peers.heard(from);
         }
-        if (message instanceof Message.Ping ping) {
-            context.lagMeter.onPing(from, ping);
-            return;
-        }
-        if (message instanceof Message.RowUpdate update) {
-            context.peers.livesIn(from.serverId(), update.row().viewId(), update.row().cutOff());
-        } else if (message instanceof Message.Lag report) {
-            context.lagReports.onReport(from.serverId(), report);
-        }
-        if (!lifecycle.handler().onMessage(from, message)) {
-            onSharedMessage(from, message);
-        }
+        dispatch(from, message);
     }
 
     /** Takes one of the less frequent inputs. A role ignores those that do not concern it. */
     public void handle(Input input) {
         needsTick |= !(input instanceof Input.PayRows || input instanceof Input.Barrier || input instanceof Input.RequestFlush);
-        if (input instanceof Input.SteadyHeartbeat) {
-            context.schedule.keepHeartbeatSteady();
-        } else if (input instanceof Input.Configure configure) {
-            context.settings.configure(configure.settings());
-        } else if (input instanceof Input.Adopt adopt && !lifecycle.isExcluded()) {
-            context.electorate.adopt(adopt.roster(), context.now);
+        switch (input) {
+            case Input.OfMember ofMember -> lifecycle.handler().handle(ofMember);
+            case Input.OfOutsider ofOutsider -> lifecycle.handler().handle(ofOutsider);
+            case Input.SteadyHeartbeat _ -> context.schedule.keepHeartbeatSteady();
+            case Input.Configure configure -> context.settings.configure(configure.settings());
+            case Input.Adopt adopt -> adopt(adopt.roster());
+            case Input.HoldFirstView hold -> lifecycle.holdFirstView(hold.held());
+            case Input.LowDisk lowDisk -> context.lowDisk = lowDisk;
+            case Input.WarmingUp warmingUp -> context.isWarmingUp = warmingUp.active();
+            case Input.Found found -> disk.found(found);
+            case CarryOver carried -> lifecycle.inherit(carried);
+            case Input.ProcessGone gone -> {
+                lifecycle.processGone(gone.process());
+                lifecycle.handler().onProcessGone(gone.process());
+            }
+            case Input.Connection connection -> onConnection(connection.serverId(), connection.up());
+        }
+    }
+
+    private void adopt(Roster roster) {
+        if (!lifecycle.isExcluded()) {
+            context.electorate.adopt(roster, context.now);
             context.followElectorate();
             context.tellPeers(); // servers that stay may have moved
-        } else if (input instanceof Input.HoldFirstView hold) {
-            lifecycle.holdFirstView(hold.held());
-        } else if (input instanceof Input.LowDisk lowDisk) {
-            context.lowDisk = lowDisk;
-        } else if (input instanceof Input.WarmingUp warmingUp) {
-            context.isWarmingUp = warmingUp.active();
-        } else if (input instanceof Input.Found found) {
-            disk.found(found);
-        } else if (input instanceof CarryOver carried) {
-            lifecycle.inherit(carried);
-        } else if (input instanceof Input.ProcessGone gone) {
-            lifecycle.processGone(gone.process());
-        } else if (input instanceof Input.Connection connection && lifecycle.isRunning()) {
-            if (connection.up()) {
-                context.settings.sendTo(connection.serverId(), 0);
-            } else {
-                context.peers.disconnected(connection.serverId());
-                context.peers.forgetIfGuest(connection.serverId());
-            }
         }
-        lifecycle.handler().handle(input);
+    }
+
+    private void onConnection(int serverId, boolean up) {
+        if (!lifecycle.isRunning()) {
+            return;
+        }
+        if (up) {
+            context.settings.sendTo(serverId, 0);
+        } else {
+            context.peers.disconnected(serverId);
+            context.peers.forgetIfGuest(serverId);
+        }
+        lifecycle.handler().onConnection(serverId, up);
     }
 
     /** The log has appended the slot at this position, and all that it was given before. */
@@ -321,18 +321,18 @@ public final class EnsembleMember {
      * an {@link Effect.FlushAll}, every earlier slot must have been reported as secured.
      */
     public void logDone(Effect.Log effect) {
-        if (effect instanceof Effect.Store store) {
-            recordStored(store.recordNumber());
-        } else if (effect instanceof Effect.Install install) {
-            recordStored(install.recordNumber());
-        } else if (effect instanceof Effect.FlushAll flush) {
-            context.diskPace.flushedAll(flush.token());
-            lifecycle.handler().logDone(effect);
-            if (!lifecycle.isExcluded()) {
-                election.onFlushedAll(flush.token(), lifecycle.active());
+        switch (effect) {
+            case Effect.Secure secure -> lifecycle.handler().onFlushed(secure.slot().position());
+            case Effect.Flush flush -> lifecycle.handler().onFlushed(flush);
+            case Effect.Store store -> recordStored(store.recordNumber());
+            case Effect.Install install -> recordStored(install.recordNumber());
+            case Effect.FlushAll flush -> {
+                context.diskPace.flushedAll(flush.token());
+                lifecycle.handler().onFlushedAll(flush.token());
+                if (!lifecycle.isExcluded()) {
+                    election.onFlushedAll(flush.token(), lifecycle.active());
+                }
             }
-        } else {
-            lifecycle.handler().logDone(effect);
         }
     }
 
@@ -378,47 +378,77 @@ public final class EnsembleMember {
         lifecycle.recordStored(number);
     }
 
-    private void onSharedMessage(MemberId from, Message message) {
-        if (message instanceof Message.RowUpdate update) {
-            news.compare(from, update.row().viewId(), lifecycle.decided(), lifecycle.greeting());
-        } else if (message instanceof Message.Status status) {
-            news.onStatus(from, status, lifecycle.decided(), lifecycle.greeting());
-        } else if (message instanceof Message.Settings sent) {
-            context.peers.of(from.serverId()).settings = sent.settings();
-        } else if (message instanceof Message.CommitLimit limit) {
-            context.peers.of(from.serverId()).commitLimitNanos = limit.nanos();
-        } else if (message instanceof Message.JoinRequest request) {
-            context.peers.asksToJoin(from.serverId(), request);
-        } else if (message instanceof Message.Decided decided) {
-            lifecycle.hearOf(from, decided.view());
-        } else if (message instanceof Message.Obstacle obstacle) {
-            context.obstacles.receive(obstacle);
-        } else if (message instanceof Message.TransferRequest request) {
-            if (lifecycle.isElecting(request.value().viewId())) {
-                joining.onRequest(request, lifecycle.active());
+    /** The most frequent messages come first, because a pattern switch tries its cases in order. */
+    private void dispatch(MemberId from, Message message) {
+        RoleHandler role = lifecycle.handler();
+        switch (message) {
+            case Message.Data data -> role.onData(from, data);
+            case Message.RowUpdate(Row row) -> {
+                context.peers.livesIn(from.serverId(), row.viewId(), row.cutOff());
+                if (!role.onRow(from, row)) {
+                    news.compare(from, row.viewId(), lifecycle.decided(), lifecycle.greeting());
+                }
             }
-        } else if (!context.options.isObserver(context.self.serverId()) && !lifecycle.ignoresFounder(from)) {
-            onElection(from, message);
+            case Message.Ping ping -> context.lagMeter.onPing(from, ping);
+            case Message.Lease lease -> {
+                if (votesWith(from)) {
+                    election.onLease(from, lease);
+                }
+            }
+            case Message.ToFeeder toFeeder -> role.onToFeeder(from, toFeeder);
+            case Message.ToFollower toFollower -> role.onToFollower(from, toFollower);
+            case Message.Resume resume -> role.onResume(from, resume);
+            case Message.Lacking lacking -> role.onLacking(from, lacking);
+            case Message.Transfer transfer -> role.onTransfer(transfer);
+            case Message.Lag report -> {
+                context.lagReports.onReport(from.serverId(), report);
+                role.onLagReport();
+            }
+            case Message.Status status -> {
+                role.onStatus(from, status);
+                news.onStatus(from, status, lifecycle.decided(), lifecycle.greeting());
+            }
+            case Message.Settings sent -> context.peers.of(from.serverId()).settings = sent.settings();
+            case Message.CommitLimit limit -> context.peers.of(from.serverId()).commitLimitNanos = limit.nanos();
+            case Message.JoinRequest request -> context.peers.asksToJoin(from.serverId(), request);
+            case Message.Decided decided -> lifecycle.hearOf(from, decided.view());
+            case Message.Obstacle obstacle -> context.obstacles.receive(obstacle);
+            case Message.TransferRequest request -> {
+                if (lifecycle.isElecting(request.value().viewId())) {
+                    joining.onRequest(request, lifecycle.active());
+                }
+            }
+            case Message.Prepare prepare -> onPrepare(from, prepare);
+            case Message.Accept accept -> {
+                if (votesWith(from) && isCurrent(from, accept.viewId())) {
+                    election.onAccept(from, accept, lifecycle.active());
+                    attemptOf(from);
+                }
+            }
+            case Message.Answer answer -> {
+                if (votesWith(from)) {
+                    election.onAnswer(from, answer);
+                    afterElection();
+                }
+            }
+            case Message.Clock _ -> {}
         }
     }
 
-    private void onElection(MemberId from, Message message) {
-        if (message instanceof Message.Prepare prepare) {
-            if (prepare.previous() != null) {
-                lifecycle.hearOf(from, prepare.previous());
-            }
-            if (isCurrent(from, prepare.viewId())) {
-                election.onPrepare(from, prepare, lifecycle.active());
-                attemptOf(from);
-            }
-        } else if (message instanceof Message.Accept accept) {
-            if (isCurrent(from, accept.viewId())) {
-                election.onAccept(from, accept, lifecycle.active());
-                attemptOf(from);
-            }
-        } else {
-            election.onAnswer(from, message);
-            afterElection();
+    private boolean votesWith(MemberId other) {
+        return !context.options.isObserver(context.self.serverId()) && !lifecycle.ignoresFounder(other);
+    }
+
+    private void onPrepare(MemberId from, Message.Prepare prepare) {
+        if (!votesWith(from)) {
+            return;
+        }
+        if (prepare.previous() != null) {
+            lifecycle.hearOf(from, prepare.previous());
+        }
+        if (isCurrent(from, prepare.viewId())) {
+            election.onPrepare(from, prepare, lifecycle.active());
+            attemptOf(from);
         }
     }
 

@@ -10,6 +10,7 @@ import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
+import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.context.Context;
@@ -114,28 +115,47 @@ final class InView implements RoleHandler {
     }
 
     @Override
-    public boolean onMessage(MemberId from, Message message) {
+    public void onData(MemberId from, Message.Data data) {
         int rank = view.record().rankOf(from);
-        if (message instanceof Message.Data data
-                && rank >= 0
-                && isThisView(data.slot().position().viewId())) {
+        if (rank >= 0 && isThisView(data.slot().position().viewId())) {
             view.onData(rank, data);
-        } else if (message instanceof Message.RowUpdate update
-                && rank >= 0
-                && isThisView(update.row().viewId())) {
-            view.onRow(rank, update.row());
-            beatAlong();
-        } else if (message instanceof Message.Resume resume && rank >= 0 && isThisView(resume.viewId())) {
-            view.onResume(rank, resume);
-        } else if (message instanceof Message.Lag) {
-            doWhatIsDue(); // a demotion does not wait for the next tick
-        } else if (message instanceof Message.Status status && status.liveViewId() == 0) {
-            sendCommitLimit(from.serverId());
-            return false;
-        } else {
-            return feeder.onMessage(from, message);
         }
+    }
+
+    @Override
+    public boolean onRow(MemberId from, Row row) {
+        int rank = view.record().rankOf(from);
+        if (rank < 0 || !isThisView(row.viewId())) {
+            return false;
+        }
+        view.onRow(rank, row);
+        beatAlong();
         return true;
+    }
+
+    @Override
+    public void onResume(MemberId from, Message.Resume resume) {
+        int rank = view.record().rankOf(from);
+        if (rank >= 0 && isThisView(resume.viewId())) {
+            view.onResume(rank, resume);
+        }
+    }
+
+    @Override
+    public void onStatus(MemberId from, Message.Status status) {
+        if (status.liveViewId() == 0) {
+            sendCommitLimit(from.serverId());
+        }
+    }
+
+    @Override
+    public void onLagReport() {
+        doWhatIsDue(); // a demotion does not wait for the next tick
+    }
+
+    @Override
+    public void onToFeeder(MemberId from, Message.ToFeeder message) {
+        feeder.onMessage(from, message);
     }
 
     /**
@@ -166,26 +186,38 @@ final class InView implements RoleHandler {
     }
 
     @Override
-    public void handle(Input input) {
-        if (input instanceof Input.PayRows) {
-            view.payRows();
-        } else if (input instanceof Input.Barrier barrier && isThisView(barrier.viewId())) {
-            suspicion.barrier(barrier.upTo());
-            view.requestFlush(barrier.upTo());
-        } else if (input instanceof Input.RequestFlush request && isThisView(request.viewId())) {
-            view.requestFlush(request.upTo());
-        } else if (input instanceof Input.LogRead read) {
-            feeder.onRead(read.followerId(), read.stream(), read.range());
-        } else if (input instanceof Input.Connection connection) {
-            MemberId member = view.record().memberOn(connection.serverId());
-            if (member != null) {
-                view.onConnection(view.record().rankOf(member), connection.up());
+    public void handle(Input.OfMember input) {
+        switch (input) {
+            case Input.PayRows _ -> view.payRows();
+            case Input.Barrier(long viewId, long upTo) -> {
+                if (isThisView(viewId)) {
+                    suspicion.barrier(upTo);
+                    view.requestFlush(upTo);
+                }
             }
-        } else if (input instanceof Input.ProcessGone gone && view.record().rankOf(gone.process()) >= 0) {
-            suspicion.gone(view.record().rankOf(gone.process()));
+            case Input.RequestFlush(long viewId, long upTo) -> {
+                if (isThisView(viewId)) {
+                    view.requestFlush(upTo);
+                }
+            }
+            case Input.LogRead read -> feeder.onRead(read.followerId(), read.stream(), read.range());
+            case Input.PlanViewChange _ -> succession.plan();
+        }
+    }
+
+    @Override
+    public void onConnection(int serverId, boolean up) {
+        MemberId member = view.record().memberOn(serverId);
+        if (member != null) {
+            view.onConnection(view.record().rankOf(member), up);
+        }
+    }
+
+    @Override
+    public void onProcessGone(MemberId process) {
+        if (view.record().rankOf(process) >= 0) {
+            suspicion.gone(view.record().rankOf(process));
             doWhatIsDue();
-        } else if (input instanceof Input.PlanViewChange) {
-            succession.plan();
         }
     }
 
@@ -197,13 +229,15 @@ final class InView implements RoleHandler {
     }
 
     @Override
-    public void logDone(Effect.Log effect) {
-        if (effect instanceof Effect.Secure secure) {
-            Position position = secure.slot().position();
-            if (isThisView(position.viewId())) {
-                view.onFlushed(position.rank(), position.index());
-            }
-        } else if (effect instanceof Effect.Flush flush && isThisView(flush.viewId())) {
+    public void onFlushed(Position position) {
+        if (isThisView(position.viewId())) {
+            view.onFlushed(position.rank(), position.index());
+        }
+    }
+
+    @Override
+    public void onFlushed(Effect.Flush flush) {
+        if (isThisView(flush.viewId())) {
             view.onFlushed(flush.upTo());
         }
     }

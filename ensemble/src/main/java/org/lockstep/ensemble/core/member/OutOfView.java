@@ -2,7 +2,6 @@ package org.lockstep.ensemble.core.member;
 
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
@@ -54,43 +53,62 @@ final class OutOfView implements RoleHandler {
     }
 
     @Override
-    public boolean onMessage(MemberId from, Message message) {
+    public void onData(MemberId from, Message.Data data) {
+        if (!lifecycle.isInstalling()) {
+            joining.mending().onData(data);
+        }
+    }
+
+    @Override
+    public void onLacking(MemberId from, Message.Lacking lacking) {
+        if (!lifecycle.isInstalling()) {
+            joining.mending().onLacking(from, lacking);
+        }
+    }
+
+    @Override
+    public void onTransfer(Message.Transfer transfer) {
+        if (lifecycle.isElecting(transfer.value().viewId())) {
+            outside.postponeProbes();
+            lifecycle.bindToHistory();
+            joining.onTransfer(transfer);
+        }
+    }
+
+    @Override
+    public void onToFollower(MemberId from, Message.ToFollower message) {
         if (lifecycle.isInstalling()) {
             if (message instanceof Message.Feed feed) {
                 outside.skip(from, feed); // it is requested again if the view does not begin here
             }
-            return false;
+            return;
         }
-        if (message instanceof Message.Data data) {
-            joining.mending().onData(data);
-        } else if (message instanceof Message.Lacking lacking) {
-            joining.mending().onLacking(from, lacking);
-        } else if (message instanceof Message.Transfer transfer
-                && lifecycle.isElecting(transfer.value().viewId())) {
-            outside.postponeProbes();
-            lifecycle.bindToHistory();
-            joining.onTransfer(transfer);
-        } else if (!outside.onMessage(from, message, lifecycle.decided())) {
-            return false;
-        } else if (outside.newestView() != null) {
+        outside.onMessage(from, message, lifecycle.decided());
+        if (outside.newestView() != null) {
             lifecycle.learnDecided(outside.newestView());
         }
-        return true;
     }
 
     @Override
-    public void handle(Input input) {
-        if (input instanceof Input.SkippedFeed skipped) {
-            outside.skip(skipped.from(), skipped.feed());
-        } else if (input instanceof Input.Staged staged
-                && lifecycle.isElecting(staged.transfer().value().viewId())) {
-            joining.onStaged(staged.transfer());
-        } else if (input instanceof Input.FetchFailed failed) {
-            outside.onFetchFailed(failed.stream());
-        } else if (input instanceof Input.MissingRead read && !lifecycle.isInstalling()) {
-            sendMissing(read);
-        } else if (input instanceof Input.Connection connection) {
-            outside.onConnection(connection.serverId(), connection.up());
+    public void onConnection(int serverId, boolean up) {
+        outside.onConnection(serverId, up);
+    }
+
+    @Override
+    public void handle(Input.OfOutsider input) {
+        switch (input) {
+            case Input.SkippedFeed skipped -> outside.skip(skipped.from(), skipped.feed());
+            case Input.Staged(Message.Transfer transfer) -> {
+                if (lifecycle.isElecting(transfer.value().viewId())) {
+                    joining.onStaged(transfer);
+                }
+            }
+            case Input.FetchFailed failed -> outside.onFetchFailed(failed.stream());
+            case Input.MissingRead read -> {
+                if (!lifecycle.isInstalling()) {
+                    sendMissing(read);
+                }
+            }
         }
     }
 
@@ -104,13 +122,11 @@ final class OutOfView implements RoleHandler {
     }
 
     @Override
-    public void logDone(Effect.Log effect) {
-        if (effect instanceof Effect.FlushAll flush) {
-            if (!lifecycle.isInstalling()) {
-                joining.flushedAll(flush.token());
-            }
-            outside.flushedAll(flush.token());
+    public void onFlushedAll(long token) {
+        if (!lifecycle.isInstalling()) {
+            joining.flushedAll(token);
         }
+        outside.flushedAll(token);
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.lockstep.ensemble.core.Input;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Row;
 import org.lockstep.ensemble.core.Standing;
 import org.lockstep.ensemble.core.context.Peers;
 import org.lockstep.ensemble.core.health.Verdict;
@@ -24,16 +25,44 @@ interface RoleHandler {
 
     default void tick(boolean diskIsStuck) {}
 
-    /** Returns false to leave the message to the handling that all roles share. */
-    default boolean onMessage(MemberId from, Message message) {
+    default void onData(MemberId from, Message.Data data) {}
+
+    /** Returns whether the row is from a member of this process's view. */
+    default boolean onRow(MemberId from, Row row) {
         return false;
     }
 
-    default void handle(Input input) {}
+    default void onResume(MemberId from, Message.Resume resume) {}
+
+    default void onStatus(MemberId from, Message.Status status) {}
+
+    /** Another server has reported who lags. */
+    default void onLagReport() {}
+
+    default void onToFeeder(MemberId from, Message.ToFeeder message) {}
+
+    default void onToFollower(MemberId from, Message.ToFollower message) {}
+
+    default void onLacking(MemberId from, Message.Lacking lacking) {}
+
+    default void onTransfer(Message.Transfer transfer) {}
+
+    default void onConnection(int serverId, boolean up) {}
+
+    default void onProcessGone(MemberId process) {}
+
+    default void handle(Input.OfMember input) {}
+
+    default void handle(Input.OfOutsider input) {}
 
     default void secured(Position position) {}
 
-    default void logDone(Effect.Log effect) {}
+    /** The slot at this position is fsynced. */
+    default void onFlushed(Position position) {}
+
+    default void onFlushed(Effect.Flush flush) {}
+
+    default void onFlushedAll(long token) {}
 
     default boolean mayTakeMore() {
         return false;

@@ -92,24 +92,18 @@ public final class Feeder {
         flushedOrder = order;
     }
 
-    /** A message of a follower, or about one. False: it is neither. */
-    public boolean onMessage(MemberId from, Message message) {
-        if (message instanceof Message.Follow follow) {
-            onFollow(from, follow);
-        } else if (message instanceof Message.FeedAck ack) {
-            onAck(from, ack);
-        } else if (message instanceof Message.Forward forward) {
-            if (of(from, forward.stream()) != null) {
-                handover.onForward(from, forward);
+    public void onMessage(MemberId from, Message.ToFeeder message) {
+        switch (message) {
+            case Message.Follow follow -> onFollow(from, follow);
+            case Message.FeedAck ack -> onAck(from, ack);
+            case Message.Forward forward -> {
+                if (of(from, forward.stream()) != null) {
+                    handover.onForward(from, forward);
+                }
             }
-        } else if (message instanceof Message.CloseForwards close) {
-            handover.onClose(from, close);
-        } else if (message instanceof Message.ForwardsClosed closed) {
-            handover.onClosed(from, closed);
-        } else {
-            return false;
+            case Message.CloseForwards close -> handover.onClose(from, close);
+            case Message.ForwardsClosed closed -> handover.onClosed(from, closed);
         }
-        return true;
     }
 
     private void onFollow(MemberId from, Message.Follow request) {

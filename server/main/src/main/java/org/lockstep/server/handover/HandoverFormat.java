@@ -62,29 +62,28 @@ public final class HandoverFormat {
 
     static byte[] encode(Message message) {
         JuteWriter out = new JuteWriter();
-        if (message instanceof Message.Hello hello) {
-            out.writeByte(HELLO).writeInt(hello.oldestVersion()).writeInt(hello.newestVersion());
-            out.writeLong(hello.pid());
-        } else if (message instanceof Message.Refused refused) {
-            out.writeByte(REFUSED).writeString(refused.reason());
-        } else if (message instanceof Message.Offer offer) {
-            out.writeByte(OFFER).writeInt(offer.version()).writeLong(offer.pid());
-            out.writeInt(offer.serverId()).writeString(offer.dataLogDir());
-            out.writeInt(offer.ports().size());
-            offer.ports().forEach(out::writeInt);
-            out.writeInt(offer.connectionCount());
-        } else if (message instanceof Message.Begin) {
-            out.writeByte(BEGIN);
-        } else if (message instanceof Message.Accepted) {
-            out.writeByte(ACCEPTED);
-        } else if (message instanceof Message.Listener listener) {
-            InetSocketAddress address = listener.listener().address();
-            out.writeByte(LISTENER).writeBuffer(address.getAddress().getAddress());
-            out.writeInt(address.getPort());
-        } else if (message instanceof Message.Client client) {
-            writeConnection(client.connection(), out.writeByte(CLIENT));
-        } else {
-            out.writeByte(RELEASED).writeInt(((Message.Released) message).closedSessions());
+        switch (message) {
+            case Message.Hello hello -> {
+                out.writeByte(HELLO).writeInt(hello.oldestVersion()).writeInt(hello.newestVersion());
+                out.writeLong(hello.pid());
+            }
+            case Message.Refused refused -> out.writeByte(REFUSED).writeString(refused.reason());
+            case Message.Offer offer -> {
+                out.writeByte(OFFER).writeInt(offer.version()).writeLong(offer.pid());
+                out.writeInt(offer.serverId()).writeString(offer.dataLogDir());
+                out.writeInt(offer.ports().size());
+                offer.ports().forEach(out::writeInt);
+                out.writeInt(offer.connectionCount());
+            }
+            case Message.Begin _ -> out.writeByte(BEGIN);
+            case Message.Accepted _ -> out.writeByte(ACCEPTED);
+            case Message.Listener listener -> {
+                InetSocketAddress address = listener.listener().address();
+                out.writeByte(LISTENER).writeBuffer(address.getAddress().getAddress());
+                out.writeInt(address.getPort());
+            }
+            case Message.Client client -> writeConnection(client.connection(), out.writeByte(CLIENT));
+            case Message.Released released -> out.writeByte(RELEASED).writeInt(released.closedSessions());
         }
         return out.toByteArray();
     }

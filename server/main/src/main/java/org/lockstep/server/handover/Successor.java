@@ -100,16 +100,15 @@ public final class Successor {
 
     private void receiveUntilReleased(Inheritance inheritance) throws IOException {
         while (true) {
-            Message message = channel.receive();
-            if (message instanceof Message.Listener listener) {
-                inheritance.add(listener.listener());
-            } else if (message instanceof Message.Client client) {
-                inheritance.add(client.connection());
-            } else if (message instanceof Message.Released released) {
-                inheritance.countClosed(released.closedSessions());
-                return;
-            } else {
-                throw new IOException("it has sent an unexpected message");
+            switch (channel.receive()) {
+                case Message.Listener listener -> inheritance.add(listener.listener());
+                case Message.Client client -> inheritance.add(client.connection());
+                case Message.Released released -> {
+                    inheritance.countClosed(released.closedSessions());
+                    return;
+                }
+                case Message.Hello _, Message.Refused _, Message.Offer _, Message.Begin _, Message.Accepted _ ->
+                    throw new IOException("it has sent an unexpected message");
             }
         }
     }

@@ -73,17 +73,14 @@ public final class ClockExchange {
         sender.send(serverId, new Message.ClockQuery(clock.monotonicMicros()));
     }
 
-    /** Returns false if the message is not about clocks. */
-    public boolean onMessage(int serverId, Message message) {
-        if (message instanceof Message.ClockQuery query) {
-            long agreedMicros = clock.isAgreed() ? clock.timeMicros() : Message.ClockReading.NOT_AGREED;
-            sender.send(serverId, new Message.ClockReading(query.sentAt(), clock.wallMillis(), agreedMicros));
-        } else if (message instanceof Message.ClockReading reading) {
-            onReading(serverId, reading);
-        } else {
-            return false;
+    public void onMessage(int serverId, Message.Clock message) {
+        switch (message) {
+            case Message.ClockQuery query -> {
+                long agreedMicros = clock.isAgreed() ? clock.timeMicros() : Message.ClockReading.NOT_AGREED;
+                sender.send(serverId, new Message.ClockReading(query.sentAt(), clock.wallMillis(), agreedMicros));
+            }
+            case Message.ClockReading reading -> onReading(serverId, reading);
         }
-        return true;
     }
 
     private void onReading(int serverId, Message.ClockReading reading) {

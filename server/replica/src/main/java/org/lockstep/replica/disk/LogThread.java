@@ -33,7 +33,6 @@ final class LogThread {
     private final ExecutorService thread;
     private final Runnable workTask = this::workAll;
     private final Object lock = new Object();
-    private final Writer writer = new Writer();
     /** Effects and jobs, in the order in which they came. */
     private List<Object> incoming = new ArrayList<>();
     private List<Object> working = new ArrayList<>();
@@ -161,7 +160,7 @@ final class LogThread {
     private int perform(int first) {
         watch.flushBegins();
         Effect.Log effect = (Effect.Log) working.get(first);
-        effect.runOn(writer);
+        write(effect);
         if (effect instanceof Effect.Secure) {
             int next = endOfSlots(first); // one fsync has covered them all
             lastSyncNanos = watch.flushEnds();
@@ -173,34 +172,19 @@ final class LogThread {
         return first + 1;
     }
 
-    /** Executes the log effects. Each ends with an fsync. */
-    private final class Writer implements Effect.Log.Executor {
-        @Override
-        public void secure(Effect.Secure effect) {
-            log.sync(); // the main loop has appended the slot
-        }
-
-        @Override
-        public void flush(Effect.Flush effect) {
-            log.flush(effect.viewId(), effect.upTo());
-        }
-
-        @Override
-        public void flushAll(Effect.FlushAll effect) {
-            log.flushAll();
-            if (effect.isProbe()) {
-                log.putRecord(PROBE_RECORD, new byte[1]);
+    /** Each effect ends with an fsync. */
+    private void write(Effect.Log effect) {
+        switch (effect) {
+            case Effect.Secure _ -> log.sync(); // the main loop has appended the slot
+            case Effect.Flush flush -> log.flush(flush.viewId(), flush.upTo());
+            case Effect.FlushAll flush -> {
+                log.flushAll();
+                if (flush.isProbe()) {
+                    log.putRecord(PROBE_RECORD, new byte[1]);
+                }
             }
-        }
-
-        @Override
-        public void store(Effect.Store effect) {
-            log.store(effect.value());
-        }
-
-        @Override
-        public void install(Effect.Install effect) {
-            log.install(effect.view(), effect.as(), effect.base(), effect.view().trim());
+            case Effect.Store store -> log.store(store.value());
+            case Effect.Install install -> log.install(install.view(), install.as(), install.base(), install.view().trim());
         }
     }
 
