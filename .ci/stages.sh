@@ -121,23 +121,20 @@ run_search() { bin/simulate.sh --search "${SEARCH_TIME:-15m}"; }
 stage release all-models 'every Promela model' gcc libc6-dev spin
 run_all-models() { logged all-models ensemble/src/model/check.sh; }
 
-stage release older-levels 'the simulators with more seeds of older feature levels'
-run_older-levels() { simulate older-levels '!planted' "$SIMULATOR_TESTS" -Dsim.olderLevels=true; }
-
 stage release soak 'an hour of faults on three servers' root git iproute2 procps
 # shellcheck disable=SC2086
 run_soak() { .ci/soak ${MAVEN_FLAGS:-}; }
 
-stage release long-integration 'variations of the tests of integration, scripts and bench' "${SLOW[@]}" "${CLIENTS[@]}" all-releases
+stage release long-integration 'variations of the tests of integration, scripts and bench' "${SLOW[@]}" "${CLIENTS[@]}" last-release
 run_long-integration() { slow_tests long-integration 'release & !root & !platform' verify "$(excluding "$MIGRATION_TESTS")"; }
 
-stage release long-migration 'upgrades from every release, and restores' "${SLOW[@]}" "${CLIENTS[@]}" all-releases
+stage release long-migration 'variations of the upgrades, and restores' "${SLOW[@]}" "${CLIENTS[@]}" last-release
 run_long-migration() { slow_tests long-migration 'release & !root & !platform' verify "-Dsurefire.includes=$MIGRATION_TESTS"; }
 
 stage release long-root 'more full disks and partitions; XFS, btrfs, FUSE and arm64; the commands of the README and the manual' "${ROOT[@]}" other-platforms
 run_long-root() { slow_tests long-root 'release & root & !platform' verify "$(excluding '**/SoakTest.java')"; }
 
-stage release rdma-ensembles 'whole ensembles over RDMA' git rdma-guest all-releases
+stage release rdma-ensembles 'whole ensembles over RDMA' git rdma-guest last-release
 run_rdma-ensembles() { package && in_guest two && in_guest consistency; }
 
 stage release guest-limits 'the start script finds its cgroup v2 limits, in an emulated machine' rdma-guest

@@ -187,11 +187,10 @@ class HistoryTest {
     @Test
     void aServerWithoutAHistorySaysWhy() throws Exception {
         assertRefuses("set eventJournalBytes above 0", options -> lockstep(options, "eventJournalBytes", "0"));
-        assertRefuses("but level 2 is in force", options -> lockstep(options, "featureLevel", "2"));
         assertRefuses(
                 "ZK_AUTH",
                 options -> lockstep(options.set("enforce.auth.enabled", "true"), "enforce.auth.schemes", "digest"));
-        assertRefuses("it is Apache ZooKeeper, an older release", ApacheProcess::new);
+        assertRefuses("it is Apache ZooKeeper, or not", ApacheProcess::new);
     }
 
     private static ServerProcess lockstep(ServerOptions options, String key, String value) {

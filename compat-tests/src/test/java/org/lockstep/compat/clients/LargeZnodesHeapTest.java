@@ -37,7 +37,7 @@ class LargeZnodesHeapTest {
     private static final int DATA_BYTES = Integer.getInteger("touched.bytes", 1_000_000);
     private static final int HEAP_MEGABYTES = Integer.getInteger("touched.heap", 96);
     private static final int SERVERS = Integer.getInteger("touched.servers", 1);
-    private static final String FEATURE_LEVEL = System.getProperty("touched.level", "3");
+    private static final String FEATURE_LEVEL = System.getProperty("touched.level", "auto");
 
     @TempDir
     Path directory;

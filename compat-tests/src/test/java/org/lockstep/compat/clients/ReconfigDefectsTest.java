@@ -1,6 +1,5 @@
 package org.lockstep.compat.clients;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,8 +10,6 @@ import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -290,30 +287,5 @@ class ReconfigDefectsTest extends ReconfigFixture {
         awaitAnswer(4, "srvr", "View: \\d+ \\(members ([35],)*4(,[35])*;");
         servers.get(4).awaitServing(PATIENCE);
         connect(4).create("/goes-on", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-    }
-
-    /** 3 -> 1 is ordered, and no view made for it, when all others stand still and this server starts again. */
-    @Test
-    void theLastServerStartsAgainBeforeItIsAlone() throws Exception {
-        settings.add("featureLevel=1"); // where the watch fires as soon as the change is ordered
-        startThree(1, 2, 3);
-        ZooKeeperAdmin zk = connect(1);
-        Process stop = new ProcessBuilder("bash", "-c", "read x; kill -STOP " + servers.get(2).pid() + " " + servers.get(3).pid()).start();
-        zk.getConfig(event -> {
-            try {
-                stop.getOutputStream().write('\n');
-                stop.getOutputStream().flush();
-            } catch (java.io.IOException e) {
-                throw new java.io.UncheckedIOException(e);
-            }
-        }, null);
-        zk.reconfigure((String) null, "2,3", null, -1, (rc, path, context, data, stat) -> { }, null);
-        stop.waitFor();
-        Path state = servers.get(1).dataDir().resolve("lockstep-3/state.mdb"); // without a majority, it answers nobody
-        Await.until(servers.get(1), () -> Files.readString(state, ISO_8859_1).contains(line(1) + "\nversion="));
-        servers.get(1).kill();
-        servers.get(2).thaw();
-        servers.get(3).thaw();
-        start(1, 1, 2, 3).awaitServing(PATIENCE);
     }
 }

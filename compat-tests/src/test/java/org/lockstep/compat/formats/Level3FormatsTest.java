@@ -1,20 +1,15 @@
 package org.lockstep.compat.formats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.lockstep.compat.formats.Samples.BALLOT;
-import static org.lockstep.compat.formats.Samples.POSITION;
 
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.codec.MessageCodec;
-import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.codec.RecordCodec;
 import org.lockstep.ensemble.codec.WireWriter;
 import org.lockstep.ensemble.core.Message;
-import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -52,26 +47,6 @@ class Level3FormatsTest {
         for (Message message : messages) {
             byte[] stored = golden.stored(message.getClass().getSimpleName());
             assertEquals(message, MessageCodec.decode(ByteBuffer.wrap(stored)));
-        }
-    }
-
-    @Test
-    void anOlderPeerLearnsTheWantedLevelButReceivesNoViewOfIt() {
-        Message.Settings older = (Message.Settings) ProtocolVersions.translate(WANTED, 3);
-        assertEquals(
-                new SharedSettings(
-                        3, FsyncPolicy.WRITE_BARRIER, List.of("/a"), true, false, true, true, false, 0, false),
-                older.settings().wanted());
-        for (Message message : List.of(
-                new Message.Prepare(9, BALLOT, VIEW),
-                new Message.Promise(8, BALLOT, Report.withoutBase(7), BALLOT, VIEW),
-                new Message.Accept(8, BALLOT, VIEW),
-                new Message.Decided(VIEW),
-                new Message.TransferRequest(BALLOT, 1, VIEW, 2),
-                new Message.Feed(5, POSITION, List.of(Samples.VIEW_OF_LEVEL_2, VIEW), List.of(), false, POSITION))) {
-            assertEquals(message, ProtocolVersions.translate(message, 4));
-            assertNull(ProtocolVersions.translate(message, 3));
-            assertNull(ProtocolVersions.translate(message, 2));
         }
     }
 }

@@ -1,16 +1,11 @@
 package org.lockstep.compat.formats;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.lockstep.ensemble.codec.ProtocolVersions.translate;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.lockstep.directory.DataDirectory;
-import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
@@ -41,13 +36,5 @@ class Level6And7FormatsTest {
         golden.add(mark);
         Files.readAllLines(dataDir.resolve(mark)).forEach(golden::add);
         golden.verify();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"6, 7, 6", "7, 8, 7"})
-    void anOlderPeerReceivesNoViewOfThisLevel(int level, int protocol, int olderProtocol) {
-        Message decided = new Message.Decided(viewAt(level));
-        assertEquals(decided, translate(decided, protocol));
-        assertNull(translate(decided, olderProtocol));
     }
 }

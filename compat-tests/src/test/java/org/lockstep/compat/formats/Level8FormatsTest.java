@@ -2,8 +2,6 @@ package org.lockstep.compat.formats;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.lockstep.ensemble.codec.ProtocolVersions.translate;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,12 +76,5 @@ class Level8FormatsTest {
         PeerFormatsTest.verify(
                 GoldenFile.of("peer-messages", 9),
                 List.of(STATUS, promise(SLOTS), promise(SLOTS.withEndsView(true)), new Message.Decided(VIEW)));
-    }
-
-    @Test
-    void anOlderPeerReceivesOnlyTheLastSlotAndNothingOfThisLevel() {
-        assertEquals(promise(SLOTS.lastSlotOnly()), translate(promise(SLOTS), 8));
-        assertNull(translate(STATUS, 8));
-        assertNull(translate(new Message.Decided(VIEW), 8));
     }
 }

@@ -2,7 +2,6 @@ package org.lockstep.compat.formats;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.lockstep.compat.formats.Samples.BALLOT;
 import static org.lockstep.compat.formats.Samples.FIRST;
 import static org.lockstep.compat.formats.Samples.FIRST_VIEW;
@@ -24,7 +23,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.codec.MessageCodec;
-import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.codec.RecordCodec;
 import org.lockstep.ensemble.codec.WireWriter;
 import org.lockstep.ensemble.core.AcceptorRecord;
@@ -136,44 +134,12 @@ class PeerFormatsTest {
         Message closed = promise(new Progress(513, OptionalLong.empty(), true));
         Message slow = new Message.Lag(Map.of(3, StandbyReason.SLOW_DISK));
         verify(GoldenFile.of("peer-messages", 5), List.of(closed, COMMIT_LIMIT, slow));
-
-        assertEquals(closed, ProtocolVersions.translate(closed, 5));
-        assertEquals(promise(new Progress(513, OptionalLong.empty())), ProtocolVersions.translate(closed, 4));
-        assertEquals(promise(Progress.NONE), ProtocolVersions.translate(closed, 3));
-        assertNull(ProtocolVersions.translate(COMMIT_LIMIT, 4));
-        assertEquals(new Message.Lag(Map.of(3, StandbyReason.BUSY)), ProtocolVersions.translate(slow, 4));
-        assertNull(ProtocolVersions.translate(slow, 2));
     }
 
     @Test
     void messagesOfProtocolVersion7() throws Exception {
         Message report = new Message.Lag(Map.of(2, StandbyReason.LOW_DISK, 3, StandbyReason.RELAPSED));
         verify(GoldenFile.of("peer-messages", 7), List.of(report));
-
-        assertEquals(report, ProtocolVersions.translate(report, 7));
-        for (int version = 3; version <= 6; version++) {
-            assertEquals(
-                    new Message.Lag(Map.of(2, StandbyReason.PINNED, 3, StandbyReason.STALLED)),
-                    ProtocolVersions.translate(report, version));
-        }
-    }
-
-    @Test
-    void eachMessageIsSentOnlyInVersionsThatHaveIt() {
-        for (Message message : clockMessages()) {
-            assertEquals(message, ProtocolVersions.translate(message, 4));
-            assertNull(ProtocolVersions.translate(message, 3));
-            assertNull(ProtocolVersions.translate(message, 2));
-        }
-        for (int version = 2; version <= 3; version++) {
-            assertEquals(
-                    promise(Progress.NONE),
-                    ProtocolVersions.translate(promise(new Progress(513, OptionalLong.empty())), version));
-            assertEquals(
-                    new Message.JoinRequest(8, true),
-                    ProtocolVersions.translate(new Message.JoinRequest(8, true, POSITION), version));
-        }
-        messagesOfLevel2().forEach(message -> assertEquals(message, ProtocolVersions.translate(message, 3)));
     }
 
     @Test

@@ -3,14 +3,13 @@ package org.lockstep.compat.migration;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.ensemble.core.SharedSettings.LEVEL_MAX;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,14 +24,15 @@ import org.lockstep.compat.clients.Cleanup;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.FeatureLevelMark;
 
-/** The procedures of docs/tasks/upgrading.md for three servers, with the real earlier releases. */
+/** The procedures of docs/tasks/upgrading.md for three servers, with the real last release. */
 @Tag("slow")
 class EnsembleUpgradeTest {
     private static final int SERVERS = 3;
     private static final String FEATURE_LEVEL = "zk_feature_level";
-    /** Enough for earlier releases to compare their digests. */
+    /** Enough to fill several checkpoints. */
     private static final int BURST_WRITES = 1500;
 
     private enum Build {
@@ -53,8 +53,6 @@ class EnsembleUpgradeTest {
     final Cleanup cleanup = new Cleanup();
 
     private final List<ServerOptions> options = new ArrayList<>();
-    private final List<Build> builds = new ArrayList<>(List.of(Build.OLD, Build.OLD, Build.OLD));
-    private final Set<Build> coordinatorsOfMixedViews = EnumSet.noneOf(Build.class);
     private Release old;
     private EnsembleProcesses ensemble;
     private ZooKeeper owner;
@@ -62,8 +60,8 @@ class EnsembleUpgradeTest {
     private LiveClients writers;
     private LockHolders locks;
 
-    private void start(Release release) throws Exception {
-        old = release;
+    private void start(String featureLevel) throws Exception {
+        old = Release.latest();
         ensemble = new EnsembleProcesses(
                 SERVERS,
                 directory,
@@ -72,6 +70,7 @@ class EnsembleUpgradeTest {
                         .withoutDemotions() // each killed server must return to the view
                         .heapMegabytes(192)
                         .set("maxSessionTimeout", Integer.toString(LiveClients.TIMEOUT_MILLIS))
+                        .set("featureLevel", featureLevel)
                         .set("extendedTypesEnabled", "true")
                         .set("checkpointMillis", "200")
                         .set("logKeptBytes", "64k")));
@@ -87,84 +86,9 @@ class EnsembleUpgradeTest {
         app = TreeText.of(owner, "/app");
     }
 
-    @Tag("release")
-    @Test
-    void aRollingUpgradeAndTheWayBackLoseNothingAndActivationShutsTheOldReleaseOut() throws Exception {
-        start(Release.lastOfLevel1());
-        startClients();
-        for (Build target : List.of(Build.NEW, Build.OLD)) {
-            // Both peers of the first server run the other build, so its state is copied across releases.
-            replace(0, Stop.WIPE, target);
-            writeThroughEveryServer();
-            replace(1, Stop.KILL, target);
-            replace(2, Stop.CLEAN, target);
-        }
-        assertEquals(EnumSet.allOf(Build.class), coordinatorsOfMixedViews);
-
-        options.get(0).set("featureLevel", "2");
-        for (int index = 0; index < SERVERS; index++) {
-            assertFalse(Files.exists(ensemble.server(0).dataDir().resolve("lockstep-4")), "activated too early");
-            replace(index, Stop.CLEAN, Build.NEW);
-        }
-        awaitFeatureLevel(2);
-        assertWorking();
-
-        assertNothingLost();
-        assertOldReleaseIsShutOut(2);
-    }
-
-    @Tag("release")
-    @Test
-    void aRollingUpgradeAtLevel2TheWayBackAndTheMigrationLoseNothing() throws Exception {
-        start(Release.lastOfLevel2());
-        awaitFeatureLevel(2);
-        startClients();
-        replace(0, Stop.WIPE, Build.NEW);
-        for (int index = 0; index < SERVERS; index++) {
-            write(ensemble.server(index), 10, 900_000);
-        }
-        replace(1, Stop.KILL, Build.NEW);
-        replace(2, Stop.CLEAN, Build.NEW);
-        write(ensemble.server(0), 10, 900_000);
-        replace(0, Stop.KILL, Build.OLD);
-
-        options.get(1).set("featureLevel", "3");
-        replace(1, Stop.CLEAN, Build.NEW);
-        for (int index = 0; index < SERVERS; index++) {
-            assertFalse(Files.exists(ensemble.server(index).dataDir().resolve("lockstep-5")), "activated too early");
-        }
-        replace(0, Stop.CLEAN, Build.NEW);
-        awaitTables();
-        assertWorking();
-
-        assertNothingLost();
-        assertOldReleaseIsShutOut(3);
-    }
-
-    @Tag("release")
-    @Test
-    void aRollingUpgradeAtLevel3AndTheWayBackLoseNothing() throws Exception {
-        start(Release.lastOfLevel3());
-        awaitTables();
-        startClients();
-        replace(0, Stop.WIPE, Build.NEW);
-        options.get(1).set("featureLevel", "4");
-        replace(1, Stop.KILL, Build.NEW);
-        writeThroughEveryServer();
-        replace(0, Stop.KILL, Build.OLD);
-        replace(2, Stop.CLEAN, Build.NEW);
-        assertFalse(Files.exists(ensemble.server(1).dataDir().resolve("lockstep-6")), "activated too early");
-        replace(0, Stop.CLEAN, Build.NEW);
-        awaitFeatureLevel(4);
-        assertWorking();
-
-        assertNothingLost();
-        assertOldReleaseIsShutOut(4);
-    }
-
     @Test
     void aRollingUpgradeFromTheLastReleaseAndTheWayBackLoseNothing() throws Exception {
-        upgradeAndGoBack(Release.latest(), 8);
+        upgradeAndGoBack("auto", 8);
         replace(1, Stop.CLEAN, Build.OLD);
         replace(2, Stop.WIPE, Build.OLD);
         assertNothingLost();
@@ -173,30 +97,52 @@ class EnsembleUpgradeTest {
     @Tag("release")
     @Test
     void aRollingUpgradeAtLevel7AndTheWayBackLoseNothing() throws Exception {
-        upgradeGoBackAndActivate(Release.lastOfLevel7(), 7);
+        upgradeAndGoBack("7", 7);
+        options.forEach(each -> each.set("featureLevel", Integer.toString(LEVEL_MAX)));
+        for (int index = 0; index < SERVERS; index++) {
+            replace(index, Stop.CLEAN, Build.NEW);
+        }
+        awaitFeatureLevel(LEVEL_MAX);
+        assertWorking();
+        assertNothingLost();
+        options.get(2).set("featureLevel", "auto");
+        assertOldReleaseIsShutOut(LEVEL_MAX);
     }
 
-    @Tag("release")
     @Test
-    void aRollingUpgradeAtLevel6AndTheWayBackLoseNothing() throws Exception {
-        upgradeGoBackAndActivate(Release.lastOfLevel6(), 6);
+    void anEnsembleBelowLevel7IsToldBothWaysAndSurvivesTheFullStop() throws Exception {
+        start("2");
+        awaitFeatureLevel(2);
+        ZooKeeper client = cleanup.closeLater(TwoEnsembles.connect(ensemble.connectString()));
+        client.create("/kept", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        ServerProcess first = ensemble.server(0);
+        first.kill();
+        Release.installThisBuild(options.get(0));
+        assertRefusesStart(first, "the lowest that this release serves");
+        options.forEach(each -> each.set("featureLevel", "auto"));
+        assertRefusesStart(first, "runs below feature level 7");
+        assertEquals(2, FeatureLevelMark.read(first.dataDir()));
+        assertTrue(Files.exists(first.dataDir().resolve("lockstep-3/state.mdb")));
+
+        ensemble.server(1).kill();
+        ensemble.server(2).kill();
+        options.forEach(Release::installThisBuild);
+        ensemble.start();
+        awaitFeatureLevel(7);
+        cleanup.closeLater(TwoEnsembles.connect(first.connectString())).delete("/kept", 0);
     }
 
-    @Tag("release")
-    @Test
-    void aRollingUpgradeAtLevel5AndTheWayBackLoseNothing() throws Exception {
-        upgradeGoBackAndActivate(Release.lastOfLevel5(), 5);
-    }
-
-    @Tag("release")
-    @Test
-    void aRollingUpgradeAtLevel4AndTheWayBackLoseNothing() throws Exception {
-        upgradeGoBackAndActivate(Release.lastOfLevel4(), 4);
+    private static void assertRefusesStart(ServerProcess server, String cause) throws Exception {
+        int logged = server.log().length();
+        server.launch();
+        assertNotEquals(0, server.awaitExit(ServerProcess.PATIENCE));
+        String log = server.log().substring(logged);
+        assertTrue(log.contains(cause) && log.contains(SharedSettings.UPGRADE_ADVICE), log);
     }
 
     /** Upgrades all servers, and takes the first one back. */
-    private void upgradeAndGoBack(Release release, int oldLevel) throws Exception {
-        start(release);
+    private void upgradeAndGoBack(String configuredLevel, int oldLevel) throws Exception {
+        start(configuredLevel);
         awaitFeatureLevel(oldLevel);
         startClients();
         replace(0, Stop.WIPE, Build.NEW);
@@ -207,42 +153,6 @@ class EnsembleUpgradeTest {
         for (ServerProcess server : ensemble.servers()) {
             assertEquals(oldLevel, FeatureLevelMark.read(server.dataDir()), "activated too early");
         }
-    }
-
-    private void upgradeGoBackAndActivate(Release release, int oldLevel) throws Exception {
-        upgradeAndGoBack(release, oldLevel);
-        options.get(0).set("featureLevel", Integer.toString(LEVEL_MAX));
-        replace(0, Stop.CLEAN, Build.NEW);
-        awaitFeatureLevel(LEVEL_MAX);
-        assertWorking();
-        assertNothingLost();
-        assertOldReleaseIsShutOut(LEVEL_MAX);
-    }
-
-    /** The releases feed a session's end into the rolling digest in different orders, and server 1 applies it late. */
-    @Tag("release")
-    @Test
-    void aServerThatMissedTheEndOfASessionSurvivesTheFullStopUpgradeFromTheFirstRelease() throws Exception {
-        start(Release.first());
-        ZooKeeper client = TwoEnsembles.connect(ensemble.server(1).connectString());
-        client.create("/ephemeral", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-        ensemble.server(0).stop();
-        client.close();
-        ensemble.server(1).stop();
-        ensemble.server(2).stop();
-
-        options.forEach(Release::installThisBuild);
-        options.get(0).set("featureLevel", "3");
-        ensemble.start();
-        awaitTables();
-        writeThroughEveryServer();
-        for (ServerProcess server : ensemble.servers()) {
-            TwoEnsembles.until("states are compared", () -> Release.metric(server, "zk_state_digests_compared") > 0);
-        }
-        assertNull(assertEqualTreesWithoutRepair().get("/ephemeral"));
-
-        ensemble.server(0).stop();
-        old.assertRefusesDirectory(ensemble.server(0), options.get(0));
     }
 
     private void assertNothingLost() throws Exception {
@@ -267,12 +177,8 @@ class EnsembleUpgradeTest {
         } else {
             server.stop();
         }
-        // Writes resume once the two others have a view of their own, whose first member coordinates the next one.
+        // Writes resume once the two others have a view of their own.
         assertWorking();
-        builds.set(index, build);
-        if (builds.contains(Build.OLD) && builds.contains(Build.NEW)) {
-            coordinatorsOfMixedViews.add(builds.get(ensemble.leader(ServerProcess.PATIENCE)));
-        }
         if (build == Build.OLD) {
             old.install(options.get(index));
         } else {
@@ -304,13 +210,6 @@ class EnsembleUpgradeTest {
                 assertTrue(server.isAlive(), server::logTail);
                 return Release.metric(server, "zk_lockstep_view_members") == SERVERS;
             });
-        }
-    }
-
-    private void awaitTables() throws Exception {
-        awaitFeatureLevel(3);
-        for (int index = 0; index < SERVERS; index++) {
-            Release.awaitTables(ensemble.server(index));
         }
     }
 

@@ -16,12 +16,8 @@ import org.lockstep.ensemble.core.PeerAddress;
 /** The hello and the framing of peer connections. In this package because they are not public. */
 class HandshakeFormatsTest {
     @Test
-    void protocolVersion2() throws Exception {
+    void refusalsAndFramesOfEveryVersion() throws Exception {
         GoldenFile golden = GoldenFile.of("peer-handshake", 2);
-        for (Hello.Kind kind : List.of(Hello.Kind.ORDER, Hello.Kind.BULK, Hello.Kind.WELCOME, Hello.Kind.LIFELINE)) {
-            golden.add("hello " + kind, new Hello(kind, Samples.FIRST, 2, Samples.ENSEMBLE, null, null).encode());
-        }
-        golden.add("hello of a blank server", new Hello(Hello.Kind.ORDER, Samples.FIRST, 2, null, null, null).encode());
         for (String reason : List.of(
                 "OTHER_ENSEMBLE",
                 "UNKNOWN_SERVER",
@@ -36,7 +32,7 @@ class HandshakeFormatsTest {
             golden.add(
                     "refusal " + reason + " has code " + Refusal.valueOf(reason).code());
         }
-        golden.add("refusal", new Hello(Hello.Kind.REFUSED, null, 0, null, Refusal.values()[0], "why").encode());
+        golden.add("refusal", new Hello(Hello.Kind.REFUSED, null, 0, null, Refusal.values()[0], "why", 2, 2, null).encode());
 
         Frames frames = new Frames(UnpooledByteBufAllocator.DEFAULT, 1024, false);
         golden.add("frame of a message", release(frames.of(new Message.Data(Samples.SLOT, 1))));
@@ -53,10 +49,7 @@ class HandshakeFormatsTest {
                         Frames.BULK_ABORT));
         golden.verify();
 
-        Hello read = Hello.decode(golden.stored("hello ORDER"));
-        assertEquals(Samples.FIRST, read.member());
-        assertEquals(2, read.peerId());
-        assertEquals(Samples.ENSEMBLE, read.ensembleId());
+        assertEquals("why", Hello.decode(golden.stored("refusal")).text());
     }
 
     @Test

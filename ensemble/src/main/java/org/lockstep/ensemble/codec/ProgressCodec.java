@@ -34,7 +34,7 @@ final class ProgressCodec {
         }
     }
 
-    /** Whether its extent says more than the last slot, which needs protocol version 9. */
+    /** Whether its extent says more than the last slot. */
     static boolean hasSlots(Progress progress) {
         Extent extent = progress.extent();
         return extent != null && !extent.stable().equals(extent.stable().lastSlotOnly());

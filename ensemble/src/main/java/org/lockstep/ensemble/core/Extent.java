@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Extent(long installedViewId, AppliedSlots stable) {
-    /** As before protocol version 9, which knows only the last slot. */
+    /** With only the last slot, which is all that a disk records below feature level 8. */
     public Extent(long installedViewId, Position last, boolean endsView) {
         this(installedViewId, AppliedSlots.at(last).withEndsView(endsView));
     }

@@ -13,7 +13,7 @@ public sealed interface Input {
     /** Is ignored in the view. */
     sealed interface OfOutsider extends Input {}
 
-    /** What this server's configuration asks for. Until the first one, it holds the ensemble at feature level 1. */
+    /** What this server's configuration asks for. */
     record Configure(ServerSettings settings) implements Input {}
 
     /**

@@ -54,7 +54,7 @@ public sealed interface Message {
      * @param lineage of the decided view
      */
     record Status(long liveViewId, long decidedViewId, boolean blank, boolean cutOff, boolean answers, Lineage lineage) implements Message {
-        /** Without a history, as before protocol version 6. */
+        /** Without a history. */
         public Status(long liveViewId, long decidedViewId, boolean blank, boolean cutOff, boolean answers) {
             this(liveViewId, decidedViewId, blank, cutOff, answers, Lineage.NONE);
         }
@@ -74,7 +74,7 @@ public sealed interface Message {
 
     /** The answer to a prepare, sent when it is stored. */
     record Promise(long viewId, Ballot ballot, Report report, Ballot acceptedBallot, ViewRecord accepted, Progress progress) implements Answer {
-        /** Without progress, as before protocol version 4. */
+        /** Without progress. */
         public Promise(long viewId, Ballot ballot, Report report, Ballot acceptedBallot, ViewRecord accepted) {
             this(viewId, ballot, report, acceptedBallot, accepted, Progress.NONE);
         }
@@ -102,10 +102,10 @@ public sealed interface Message {
      *     granted before
      * @param granted the newest {@code asked} of the receiver; 0 when nothing is granted
      * @param grantedTo the incarnation that asked, whose clock {@code granted} is from; 0 when nothing is granted
-     * @param nanos how long from now the sender relies on any lease, this one or an earlier one; 0 if it does not say
+     * @param nanos how long from now the sender relies on any lease, this one or an earlier one; 0 without a request
      */
     record Lease(long asked, long granted, long grantedTo, long nanos) implements Message {
-        /** Without a duration, as in protocol version 2. */
+        /** Without a duration, which only a request needs. */
         public Lease(long asked, long granted, long grantedTo) {
             this(asked, granted, grantedTo, 0);
         }
@@ -146,7 +146,7 @@ public sealed interface Message {
      *
      * @param ifNeeded only if there would be no view without it: it and some member do not hear each other, or did not until
      *     just now
-     * @param applied how far it has followed the log; null if it is not following, or before protocol version 4
+     * @param applied how far it has followed the log; null if it is not following
      */
     record JoinRequest(long decidedViewId, boolean ifNeeded, Position applied) implements Message {
         /** Without a position. */

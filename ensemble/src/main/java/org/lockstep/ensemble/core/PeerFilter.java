@@ -10,14 +10,4 @@ public interface PeerFilter {
 
     /** Where these servers may be dialed. A server that is left out can still connect by itself. */
     List<PeerAddress> dialable(List<PeerAddress> listed);
-
-    /** Whether {@link #isCopy} can be true, so that a connection has to wait for the peer's settings. */
-    default boolean detectsCopies() {
-        return false;
-    }
-
-    /** Whether a server that announces these settings is configured for other hosts than this ensemble's. */
-    default boolean isCopy(int serverId, ServerSettings announced) {
-        return false;
-    }
 }

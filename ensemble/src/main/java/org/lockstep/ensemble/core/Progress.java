@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param formerMark a position that reaches the {@link Report#flushedMark} of some member: what this disk reported
  *     before it gave up its log for a copied state, or the cut of a view that it has staged
  * @param closedCleanly whether the mark of an orderly stop proves that the report lists everything its writer appended
- * @param extent null in the first promise of a live member, and before protocol version 6
+ * @param extent null in the first promise of a live member
  */
 @NullMarked
 public record Progress(
@@ -23,12 +23,12 @@ public record Progress(
         @Nullable Extent extent) {
     public static final Progress NONE = new Progress(Order.NONE, OptionalLong.empty());
 
-    /** As in protocol version 5. */
+    /** Without an extent. */
     public Progress(long applied, OptionalLong formerMark, boolean closedCleanly) {
         this(applied, formerMark, closedCleanly, null);
     }
 
-    /** As in protocol version 4, which knows no orderly stop. */
+    /** Without an extent or an orderly stop. */
     public Progress(long applied, OptionalLong formerMark) {
         this(applied, formerMark, false);
     }

@@ -40,17 +40,11 @@ public record SharedSettings(
     /** The first level at which views carry a {@link Lineage}. */
     public static final int LEVEL_HISTORIES = 5;
 
-    /** The first level at which a large session can lose its ephemerals in several log entries. */
-    public static final int LEVEL_SESSION_STEPS = 6;
-
     /** The lowest level at which this build serves. Views of lower levels are only read from disks, and replaced. */
     public static final int LEVEL_OLDEST_SERVED = 7;
 
     /** The first level at which a subtree of any size can get a quota. */
     public static final int LEVEL_LARGE_QUOTAS = 7;
-
-    /** Members keep enough log for each other to postpone their checkpoints. */
-    public static final int LEVEL_POSTPONED_CHECKPOINTS = 7;
 
     /** The first level at which checkpoints and histories record the last index of each sender. */
     public static final int LEVEL_APPLIED_SLOTS = 8;
@@ -60,6 +54,10 @@ public record SharedSettings(
 
     /** The highest level that this build supports. */
     public static final int LEVEL_MAX = 9;
+
+    /** For the operator of an ensemble that this release cannot join. */
+    public static final String UPGRADE_ADVICE = "Either upgrade all servers to 0.9.0 first, and wait there for feature"
+            + " level 7 or 8; or stop all servers, and start them all with the new release (docs/tasks/upgrading.md)";
 
     public static final int DEFAULT_JOURNAL_BYTES = 8 << 20;
 
@@ -108,17 +106,12 @@ public record SharedSettings(
     /** A copy with another feature level, in which the settings that this level lacks are off. */
     public SharedSettings withFeatureLevel(int level) {
         SharedSettings copy = copy(level, fsyncPolicy, journalBytes, keeperExtensions);
-        return level >= LEVEL_TABLES ? copy : copy.withoutLevel3Settings();
+        return level >= LEVEL_TABLES ? copy : copy.withLevel3Settings(0, false);
     }
 
     /** A copy with other values for the settings that feature level 3 adds. */
     public SharedSettings withLevel3Settings(int newJournalBytes, boolean newKeeperExtensions) {
         return copy(featureLevel, fsyncPolicy, newJournalBytes, newKeeperExtensions);
-    }
-
-    /** A copy that a release without feature level 3 can decode. */
-    public SharedSettings withoutLevel3Settings() {
-        return withLevel3Settings(0, false);
     }
 
     /** A copy with another fsync policy. */

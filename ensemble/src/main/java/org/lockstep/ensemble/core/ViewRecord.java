@@ -98,17 +98,12 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
         return isRestore() ? newHistory().after().viewId() : viewId - 1;
     }
 
-    /** Whether voters can leave and join {@code view}, which may be null, without losing their clients. */
-    public static boolean allowsStandby(ViewRecord view) {
-        return view != null && view.featureLevel() >= SharedSettings.LEVEL_REPLICATED;
-    }
-
     /**
-     * Whether the successor of {@code view}, which may be null, is elected by the rules that need every voter to know them: members do not
-     * store their first promise, and keep renewing their leases.
+     * Whether an older release has made {@code view}, which may be null, at a level that this one does not serve. Paxos may still have to
+     * decide such a view, and a disk to install it. But no process of this release lives in it or follows it.
      */
-    public static boolean allowsQuickChange(ViewRecord view) {
-        return levelOf(view) >= SharedSettings.LEVEL_SESSION_PROGRESS;
+    public static boolean isOutdated(ViewRecord view) {
+        return view != null && view.featureLevel() < SharedSettings.LEVEL_OLDEST_SERVED;
     }
 
     /**
@@ -176,16 +171,16 @@ public record ViewRecord(long viewId, UUID ensembleId, List<MemberId> members, L
     }
 
     /**
-     * The voters that majorities are counted among. From feature level 2 on, that excludes those without a disk: they cannot vote,
+     * The voters that majorities are counted among. That excludes those without a disk: they cannot vote,
      * so they must not raise the majority either.
      */
     public List<Integer> countedVoterIds() {
-        return countedIds(voters, settings);
+        return countedIds(voters);
     }
 
-    /** What {@link #countedVoterIds} would be in a view with these voters and settings. */
-    public static List<Integer> countedIds(List<Voter> voters, SharedSettings settings) {
-        return voters.stream().filter(voter -> settings == null || voter.hasDisk()).map(Voter::serverId).toList();
+    /** What {@link #countedVoterIds} would be in a view with these voters. */
+    public static List<Integer> countedIds(List<Voter> voters) {
+        return voters.stream().filter(Voter::hasDisk).map(Voter::serverId).toList();
     }
 
     /** Whether what a live member or a disk of the predecessor holds, is carried over without a loss. */

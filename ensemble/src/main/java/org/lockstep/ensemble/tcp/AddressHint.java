@@ -15,12 +15,10 @@ import org.lockstep.ensemble.codec.WireWriter;
  */
 @NullMarked
 record AddressHint(int serverId, InetAddress ip) {
-    private static final int FIRST_VERSION = 3;
-
     /** Tells the server behind {@code to} where the one behind {@code about} is. */
     static void send(Frames frames, PeerConnection to, PeerConnection about) {
         InetAddress ip = Sockets.remoteIp(about.channel());
-        if (ip != null && to.version() >= FIRST_VERSION) {
+        if (ip != null) {
             new AddressHint(about.member().serverId(), ip).encode(frames.begin(Frames.ADDRESS_HINT));
             to.sendNow(frames.frame());
         }

@@ -19,11 +19,11 @@ final class AnnouncedAddress {
 
     private AnnouncedAddress() {}
 
-    /** The address in the hello; empty if the speaker's release sends none, or if it is invalid. */
+    /** The address in the hello; empty if it is invalid. */
     static Optional<PeerAddress> of(Hello hello, Channel channel) {
         PeerAddress claimed = hello.address();
         InetAddress remote = Sockets.remoteIp(channel);
-        if (claimed == null || remote == null || !HOST.matcher(claimed.host()).matches()) {
+        if (remote == null || !HOST.matcher(claimed.host()).matches()) {
             return Optional.empty();
         }
         String host = isWildcard(claimed) ? remote.getHostAddress() : claimed.host();

@@ -25,7 +25,7 @@ final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
     private Dial dial;
     /** Set while this stream waits for the receiver to dial. */
     private ScheduledFuture<?> callbackTimeout;
-    private boolean mayAskForCallback;
+    private boolean mayAskForCallback = true;
     /** Why the direction that was tried first failed. */
     private String firstFailure;
     private Channel channel;
@@ -50,8 +50,7 @@ final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
             return;
         }
         receiver = connection.member();
-        mayAskForCallback = connection.version() >= Callback.SINCE_VERSION;
-        if (mayAskForCallback && !peer.isDialed()) {
+        if (!peer.isDialed()) {
             askForCallback(connection);
         } else {
             dial();

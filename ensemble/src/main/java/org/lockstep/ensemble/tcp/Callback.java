@@ -13,9 +13,6 @@ import org.lockstep.ensemble.core.PeerAddress;
  */
 @NullMarked
 final class Callback implements BulkStream, Dial.Outcome {
-    /** The first protocol version with callbacks. */
-    static final int SINCE_VERSION = 3;
-
     private final TcpTransport transport;
     private final Peer peer;
     private final PeerConnection main;

@@ -12,7 +12,6 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
-import org.lockstep.ensemble.core.ServerSettings;
 
 /**
  * Refuses processes that run on a copy of a server's disk. It refuses only the connections that they dial, so a server
@@ -20,10 +19,6 @@ import org.lockstep.ensemble.core.ServerSettings;
  */
 @NullMarked
 final class CopyGuard {
-    /** Servers of these protocol versions announce their configured list, but prefer stored addresses to it. */
-    private static final int FIRST_CHECKED_VERSION = 3;
-
-    private static final int LAST_CHECKED_VERSION = 6;
     private static final int REMEMBERED_MAX = 64;
     private static final long DIRECT_PEER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -42,25 +37,6 @@ final class CopyGuard {
     @Nullable
     String objectionTo(MemberId process) {
         return objections.get(process);
-    }
-
-    /** Whether an incoming connection must pass {@link #checkSettings} before it is used. */
-    boolean needsSettings(PeerConnection connection) {
-        return connection.version() >= FIRST_CHECKED_VERSION
-                && connection.version() <= LAST_CHECKED_VERSION
-                && connection.peerEnsembleId() != null
-                && transport.options().filter().detectsCopies();
-    }
-
-    /** Ends the connection if it comes from a copy. */
-    void checkSettings(PeerConnection connection, ServerSettings settings) {
-        MemberId process = connection.member();
-        if (transport.options().filter().isCopy(process.serverId(), settings)) {
-            connection.end(refuse(
-                    process,
-                    "its zoo.cfg names no other server of this ensemble, so it seems to be a copy. Upgrade it, or"
-                            + " correct its server.N lines"));
-        }
     }
 
     /** A peer is connected at the address where it is dialed. */
@@ -83,7 +59,7 @@ final class CopyGuard {
                 && !home.isAnyLocalAddress()
                 && !home.equals(Sockets.remoteIp(channel));
         PeerAddress claimed = hello.address();
-        boolean claimsHome = claimed != null && (claimed.equals(listed) || AnnouncedAddress.isWildcard(claimed));
+        boolean claimsHome = claimed.equals(listed) || AnnouncedAddress.isWildcard(claimed);
         if (!isElsewhere || !claimsHome || listed.serverId() > transport.self().serverId() || isBehindNat()) {
             return false;
         }

@@ -10,7 +10,6 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.core.PeerAddress;
 
 /** One attempt to connect to a server: looks its name up, connects, says hello, and waits for the answer. On the event loop. */
@@ -40,7 +39,6 @@ final class Dial {
     private final int attempt;
     private Channel channel;
     private Gate gate;
-    private int version;
     private InetAddress dialed;
     private boolean connected;
     private boolean helloSent;
@@ -54,8 +52,6 @@ final class Dial {
         this.kind = kind;
         this.attempt = attempt;
         this.outcome = outcome;
-        PeerConnection standing = kind == Hello.Kind.ORDER ? null : transport.peer(address.serverId()).connection();
-        version = standing == null ? ProtocolVersions.NEWEST : standing.version();
     }
 
     void start() {
@@ -160,7 +156,7 @@ final class Dial {
         } else {
             connected = true;
             // Who guards the connection may hold it back until the other end is known to be the right one.
-            channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(kind, address.serverId(), version).encode()))
+            channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(kind, address.serverId()).encode()))
                     .addListener(sent -> helloSent = sent.isSuccess());
         }
     }
@@ -210,16 +206,6 @@ final class Dial {
         void onHello(Channel answered, Hello hello) {
             if (over) {
                 answered.close();
-                return;
-            }
-            if (hello.refusal() == Refusal.OTHER_VERSION && hello.newest() < version && transport.versionObjection(hello) == null) {
-                // An older release accepts only its own version. Remembering that would outlast its upgrade.
-                version = hello.newest();
-                connected = false;
-                helloSent = false;
-                answered.close();
-                // Not from this callback: the new socket could reuse a descriptor whose events are still being dispatched.
-                transport.execute(() -> connect(dialed));
                 return;
             }
             String objection = hello.kind() == Hello.Kind.REFUSED ? null : transport.objection(hello, address);

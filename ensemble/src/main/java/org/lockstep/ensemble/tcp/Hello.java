@@ -10,10 +10,11 @@ import org.lockstep.ensemble.codec.WireReader;
 import org.lockstep.ensemble.codec.WireWriter;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
+import org.lockstep.ensemble.core.SharedSettings;
 
 /**
  * The first word on a connection, and the answer to it. Magic, version, length, and the form of a refusal are the same in all
- * versions of the protocol, so that servers of two versions can at least tell each other so. From version 3 on, the fields end with the range
+ * versions of the protocol, so that servers of two versions can at least tell each other so. The fields end with the range
  * of versions that the speaker accepts and its own address; a connection uses the highest version in both ranges.
  *
  * <pre>magic (8) version (2) length of the rest (2) kind (1) fields CRC32C of all before (4)</pre>
@@ -26,11 +27,11 @@ import org.lockstep.ensemble.core.PeerAddress;
  * @param text what to log, in a refusal; else null
  * @param oldest the oldest protocol version that the speaker accepts
  * @param newest the newest one
- * @param address where the speaker listens for other servers; null in version 2 and in a refusal
+ * @param address where the speaker listens for other servers; null in a refusal
  */
 record Hello(Kind kind, MemberId member, int peerId, UUID ensembleId, Refusal refusal, String text, int oldest, int newest,
         PeerAddress address) {
-    /** The first version whose hello has a range, and the newest layout of a hello. */
+    /** The version in the prefix. It names only the layout of a hello. */
     static final int VERSION = 3;
     static final int PREFIX_BYTES = 12;
     static final int REST_BYTES_MAX = 512;
@@ -42,11 +43,6 @@ record Hello(Kind kind, MemberId member, int peerId, UUID ensembleId, Refusal re
 
     /** What the connection is for, or what the answer is. {@code BULK} is dialed by a stream's sender, {@code CALLBACK} by its receiver. */
     enum Kind { ORDER, BULK, WELCOME, REFUSED, LIFELINE, CALLBACK }
-
-    /** A hello of version 2. */
-    Hello(Kind kind, MemberId member, int peerId, UUID ensembleId, Refusal refusal, String text) {
-        this(kind, member, peerId, ensembleId, refusal, text, ProtocolVersions.OLDEST, ProtocolVersions.OLDEST, null);
-    }
 
     static Hello refused(Refusal refusal, String text) {
         return new Hello(Kind.REFUSED, null, 0, null, refusal, text, VERSION, VERSION, null);
@@ -74,12 +70,10 @@ record Hello(Kind kind, MemberId member, int peerId, UUID ensembleId, Refusal re
             if (ensembleId != null) {
                 out.putUuid(ensembleId);
             }
-            if (newest >= VERSION) {
-                out.putUnsigned(oldest);
-                out.putUnsigned(newest);
-                out.putText(address.host());
-                out.putUnsigned(address.port());
-            }
+            out.putUnsigned(oldest);
+            out.putUnsigned(newest);
+            out.putText(address.host());
+            out.putUnsigned(address.port());
         }
         ByteBuffer whole = ByteBuffer.allocate(PREFIX_BYTES + out.length() + CRC_BYTES);
         whole.putLong(MAGIC).putShort((short) Math.min(newest, VERSION)).putShort((short) (out.length() + CRC_BYTES));
@@ -114,8 +108,7 @@ record Hello(Kind kind, MemberId member, int peerId, UUID ensembleId, Refusal re
                 in.readLong("incarnation"));
         int peerId = (int) in.readUnsigned(Integer.MAX_VALUE, "peer's server id");
         UUID ensembleId = in.readFlag("knows its ensemble") ? in.readUuid("ensemble id") : null;
-        Hello hello = version < VERSION ? new Hello(kind, member, peerId, ensembleId, null, null)
-            : new Hello(kind, member, peerId, ensembleId, null, null, (int) in.readUnsigned(SHORT_MAX, "oldest version"),
+        Hello hello = new Hello(kind, member, peerId, ensembleId, null, null, (int) in.readUnsigned(SHORT_MAX, "oldest version"),
                 (int) in.readUnsigned(SHORT_MAX, "newest version"),
                 new PeerAddress(member.serverId(), in.readText(HOST_BYTES_MAX, "host"), (int) in.readUnsigned(SHORT_MAX, "port")));
         in.end("a hello");
@@ -127,13 +120,13 @@ record Hello(Kind kind, MemberId member, int peerId, UUID ensembleId, Refusal re
 
     /** Whether a hello that begins with this version can be decoded. */
     static boolean isKnown(int version) {
-        return version >= ProtocolVersions.OLDEST && version <= VERSION;
+        return version == VERSION;
     }
 
     /** Describes a speaker whose range of versions has nothing in common with that of this build. */
     static String mismatch(int oldest, int newest) {
         return "it speaks version " + (oldest == newest ? oldest : oldest + " to " + newest) + " of the protocol, this server versions "
-            + ProtocolVersions.OLDEST + " to " + ProtocolVersions.NEWEST;
+            + ProtocolVersions.OLDEST + " to " + ProtocolVersions.NEWEST + (newest < ProtocolVersions.OLDEST ? ". " + SharedSettings.UPGRADE_ADVICE : "");
     }
 
     static int versionOf(byte[] whole) {

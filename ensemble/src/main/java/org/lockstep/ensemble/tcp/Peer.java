@@ -344,7 +344,7 @@ final class Peer implements Dial.Outcome {
         current = new PeerConnection(transport, this, channel, hello);
         dialed = false;
         takeOver(channel, reader, current);
-        channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(Hello.Kind.WELCOME, serverId(), hello.version()).encode()));
+        channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(Hello.Kind.WELCOME, serverId()).encode()));
         transport.tellIfInvited(hello, address);
     }
 
@@ -507,7 +507,7 @@ final class Peer implements Dial.Outcome {
             return;
         }
         hold(new Lifeline(this, channel, hello.member(), false), channel, reader);
-        channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(Hello.Kind.WELCOME, serverId(), hello.version()).encode()));
+        channel.writeAndFlush(Unpooled.wrappedBuffer(transport.hello(Hello.Kind.WELCOME, serverId()).encode()));
     }
 
     private Lifeline hold(Lifeline lifeline, Channel channel, HelloReader reader) {

@@ -6,12 +6,10 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.UUID;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.codec.MessageCodec;
-import org.lockstep.ensemble.codec.MessageTranslator;
+import org.lockstep.ensemble.codec.MessageFilter;
 import org.lockstep.ensemble.codec.WireReader;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
@@ -24,21 +22,16 @@ import org.lockstep.ensemble.core.Message;
  * when much waits already: else a link that is busy all the time would carry no heartbeat.)
  */
 final class PeerConnection extends FrameReader {
-    private static final int HELD_BYTES_MAX = 1 << 20;
-
     private final TcpTransport transport;
     private final Peer peer;
     private final Channel channel;
     private final MemberId member;
     private final String remote;
     private final int version;
-    private final MessageTranslator translator;
+    private final MessageFilter filter;
     private final ChannelFutureListener rowWritten = done -> onRowWritten();
     private UUID peerEnsembleId;
     private boolean started;
-    /** The frames of a peer that may be a copy; null unless its settings are awaited. */
-    private List<ByteBuffer> held;
-    private long heldBytes;
     private String endedBy;
     private Message.RowUpdate row;
     private boolean rowUnderWay;
@@ -54,7 +47,7 @@ final class PeerConnection extends FrameReader {
         this.channel = channel;
         this.member = hello.member();
         this.version = hello.version();
-        this.translator = new MessageTranslator(version);
+        this.filter = new MessageFilter(version);
         this.peerEnsembleId = hello.ensembleId();
         this.remote = Sockets.remote(channel);
         this.heardAt = transport.nanoTime();
@@ -97,9 +90,8 @@ final class PeerConnection extends FrameReader {
     }
 
     /** Queues; {@link #flush} writes. */
-    void send(Message given) {
-        Message message = translator.translate(given);
-        if (isOver() || message == null) {
+    void send(Message message) {
+        if (isOver() || !filter.passes(message)) {
             return;
         }
         if (message instanceof Message.RowUpdate update) {
@@ -184,17 +176,11 @@ final class PeerConnection extends FrameReader {
 
     @Override
     void onFrame(int type, ByteBuffer frame) throws MalformedMessageException {
-        if (held != null) {
-            holdUntilSettings(type, frame);
-        } else if (!started) {
+        if (!started) {
             if (type != Frames.START) {
                 throw new MalformedMessageException("unexpected frame " + type + " before the start frame");
             }
-            if (transport.copies().needsSettings(this)) {
-                held = new ArrayList<>();
-            } else {
-                peer.onStart(this);
-            }
+            peer.onStart(this);
         } else if (type < Frames.START) {
             Message message = MessageCodec.decode(frame);
             if (message instanceof Message.Transfer) {
@@ -204,26 +190,6 @@ final class PeerConnection extends FrameReader {
             transport.listener().onMessage(member, message);
         } else {
             onOwnFrame(type, frame);
-        }
-    }
-
-    /** A server sends its settings as soon as it is connected, so only a few frames come before them. */
-    private void holdUntilSettings(int type, ByteBuffer frame) throws MalformedMessageException {
-        heldBytes += frame.remaining();
-        if (heldBytes > HELD_BYTES_MAX) {
-            throw new MalformedMessageException("it has not sent its settings");
-        }
-        held.add(ByteBuffer.allocate(frame.remaining()).put(frame.duplicate()).flip());
-        if (type < Frames.START && MessageCodec.decode(frame) instanceof Message.Settings announced) {
-            List<ByteBuffer> frames = held;
-            held = null;
-            transport.copies().checkSettings(this, announced.settings());
-            if (!isOver()) {
-                peer.onStart(this);
-            }
-            for (int i = 0; i < frames.size() && !isOver(); i++) {
-                onFrame(Byte.toUnsignedInt(frames.get(i).get(0)), frames.get(i));
-            }
         }
     }
 

@@ -14,8 +14,6 @@ import org.lockstep.ensemble.core.TransportListener;
 /** A bulk stream in one frame of the connection for messages: the head's length, the head, and at most one chunk. */
 @NullMarked
 final class ShortStream implements BulkReceiver.Stream {
-    private static final int SINCE_VERSION = 4;
-
     private boolean aborted;
 
     private ShortStream() {}
@@ -23,7 +21,6 @@ final class ShortStream implements BulkReceiver.Stream {
     /** Returns false if the stream needs a connection of its own. */
     static boolean send(Frames frames, @Nullable PeerConnection connection, byte[] head, byte[] chunk) {
         if (connection == null
-                || connection.version() < SINCE_VERSION
                 || head.length > BulkSender.HEAD_BYTES_MAX
                 || head.length + chunk.length > BulkSender.CHUNK_BYTES_MAX) {
             return false;

@@ -54,7 +54,7 @@ public final class TcpTransport implements Transport {
     private final Arrivals arrivals = new Arrivals();
     private UUID ensembleId;
     private String origin;
-    private int featureLevel = SharedSettings.LEVEL_MIN;
+    private int featureLevel = SharedSettings.LEVEL_OLDEST_SERVED;
     private PeerConnection heardLast;
     private ScheduledFuture<?> ticker;
     private long tickedAt;
@@ -489,7 +489,7 @@ public final class TcpTransport implements Transport {
     }
 
     private void welcome(Channel channel, Hello hello) {
-        channel.writeAndFlush(Unpooled.wrappedBuffer(hello(Hello.Kind.WELCOME, hello.member().serverId(), hello.version()).encode()));
+        channel.writeAndFlush(Unpooled.wrappedBuffer(hello(Hello.Kind.WELCOME, hello.member().serverId()).encode()));
     }
 
     /** Says no to whoever has come, and logs it. */
@@ -517,9 +517,9 @@ public final class TcpTransport implements Transport {
         return versionObjection(welcome);
     }
 
-    Hello hello(Hello.Kind kind, int peerId, int version) {
-        return new Hello(kind, self, peerId, ensembleId, null, null, Math.min(version, ProtocolVersions.neededAt(featureLevel)),
-            version, options.self());
+    Hello hello(Hello.Kind kind, int peerId) {
+        return new Hello(kind, self, peerId, ensembleId, null, null, ProtocolVersions.neededAt(featureLevel), ProtocolVersions.NEWEST,
+                options.self());
     }
 
     private long tickNanos() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintStream;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,7 @@ class BrokenLinkTest {
     @ParameterizedTest
     @EnumSource(LinkTrouble.class)
     void everyServerGoesOnServing(LinkTrouble trouble) {
-        List<String> wrong = LevelPlan.seeds(1, SEEDS).parallel().mapToObj(Math::toIntExact)
+        List<String> wrong = LongStream.rangeClosed(1, SEEDS).parallel().mapToObj(Math::toIntExact)
                 .flatMap(seed -> Stream.ofNullable(run(seed, trouble, null)).map(found -> "seed " + seed + ": " + found)).toList();
         assertTrue(wrong.isEmpty(), trouble + "\n" + String.join("\n", wrong));
     }

@@ -134,7 +134,7 @@ class IdleTest {
     @Tag("slow")
     @Test
     void allFaultsAreSurvivedWithRequestsThatComeSecondsApart() {
-        for (long seed : LevelPlan.seeds(1, SEEDS).toArray()) {
+        for (long seed : LongStream.rangeClosed(1, SEEDS).toArray()) {
             SimConfig config = SimConfig.of(seed, PlantedBug.NONE, 15 * SECOND);
             new Simulation(config.withLoad(new SimConfig.Load(2 * SECOND, 1, 5, 2)), null).run();
         }

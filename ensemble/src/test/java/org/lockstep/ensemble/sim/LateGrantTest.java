@@ -116,7 +116,7 @@ class LateGrantTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {SharedSettings.LEVEL_REPLICATED, SharedSettings.LEVEL_MAX})
+    @ValueSource(ints = {SharedSettings.LEVEL_OLDEST_SERVED, SharedSettings.LEVEL_MAX})
     void aMemberThatMissedAChangeOfVotersStopsReading(int featureLevel) {
         missChangeOfVoters(featureLevel);
     }

@@ -19,7 +19,7 @@ class LevelPlanTest {
     @Test
     void theListOfReleasesStartsWithThisBuildAndHasNoGap() {
         assertEquals(
-                countDown(SharedSettings.LEVEL_MAX, SharedSettings.LEVEL_MIN),
+                countDown(SharedSettings.LEVEL_MAX, SharedSettings.LEVEL_OLDEST_SERVED),
                 Release.ALL.stream().map(Release::level).distinct().toList(),
                 "add the new feature level to Release.ALL");
         assertEquals(

@@ -12,6 +12,7 @@ import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Ballot;
-import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -160,7 +160,7 @@ class LivenessTest {
 
     @Test
     void writesGoOnUnderRandomLastingFaults() {
-        LevelPlan.seeds(1, SEEDS)
+        LongStream.rangeClosed(1, SEEDS)
                 .parallel()
                 .forEach(seed -> assertDoesNotThrow(() -> run(seed, PlantedBug.NONE), "seed " + seed));
     }
@@ -221,7 +221,7 @@ class LivenessTest {
      * feature level 4, the members also commit their promises first.
      */
     private static long gapNanos(Outage outage, long fsyncNanos, long roundTripNanos) {
-        int fsyncs = ViewRecord.allowsQuickChange(outage.simulation.checker().lastDecided()) ? 13 : 15;
+        int fsyncs = 13;
         return FAILURE_TIMEOUT_NANOS + fsyncs * fsyncNanos + 8 * roundTripNanos;
     }
 

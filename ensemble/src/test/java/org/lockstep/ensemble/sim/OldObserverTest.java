@@ -33,7 +33,7 @@ class OldObserverTest {
     @Tag("planted")
     @Test
     void theSimulatorFindsAFenceAfterADroppedFeed() {
-        Path source = SourceEdit.sourcesOf("ensemble").resolve("codec/MessageTranslator.java");
+        Path source = SourceEdit.sourcesOf("ensemble").resolve("codec/MessageFilter.java");
         PlantedCore planted = new PlantedCore(List.of(new SourceEdit(source, "droppedFeed &&", "false &&")));
 
         planted.assertFinds("is applied after", SEEDS, OldObserverTest::run);

@@ -3,6 +3,7 @@ package org.lockstep.ensemble.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.member.PlantedBug;
@@ -16,7 +17,7 @@ class OtherVotersTest {
 
     @Test
     void everySeedKeepsThePromisesAndEndsWithTheVotersAskedForLast() {
-        long views = LevelPlan.seeds(1, SEEDS).parallel().map(OtherVotersTest::run).sum();
+        long views = LongStream.rangeClosed(1, SEEDS).parallel().map(OtherVotersTest::run).sum();
         assertTrue(views > 5 * SEEDS, "views " + views);
     }
 

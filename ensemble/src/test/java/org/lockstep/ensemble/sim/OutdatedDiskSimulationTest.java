@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.Order;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -63,9 +62,7 @@ class OutdatedDiskSimulationTest {
     static void runWithLatePromise(long seed, PlantedBug bug) {
         SplittableRandom random = new SplittableRandom(seed);
         FsyncPolicy policy = FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)];
-        int level = seed % 2 == 0 ? SharedSettings.LEVEL_HISTORIES - 1 : SharedSettings.LEVEL_HISTORIES;
-        Outage outage =
-                new Outage(Outage.config(seed, 3, policy, bug), settings -> settings.follow(LevelPlan.at(level)));
+        Outage outage = new Outage(seed, 3, policy, bug);
         SimNode standby = outage.node(3);
         outage.standBy(3);
         SimDisk firstCopy = outdatedCopy(outage.node(1), random);
@@ -115,7 +112,7 @@ class OutdatedDiskSimulationTest {
             second.start();
             outage.requireWrites(10 * SECOND, SECOND);
         } else {
-            // No member has the writes, so the restart must continue from the standby, or at an older level wait.
+            // No member has the writes, so the restart must continue from the standby.
             second.restoreDisk(secondCopy);
             second.start();
             requireKept(outage, standby, standby.applied());

@@ -8,7 +8,7 @@ import java.util.Random;
 import java.util.function.IntConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
-import org.lockstep.ensemble.codec.MessageTranslator;
+import org.lockstep.ensemble.codec.MessageFilter;
 import org.lockstep.ensemble.core.Message;
 
 /**
@@ -21,14 +21,14 @@ public final class Rollout {
     private final LevelPlan plan;
     private final Release[] installed;
     private final Release[] running;
-    private final MessageTranslator[][] translators;
+    private final MessageFilter[][] filters;
 
     public Rollout(LevelPlan plan, int servers) {
         this.plan = plan;
         installed = new Release[servers + 1];
         Arrays.fill(installed, plan.upgrades() ? plan.start() : CURRENT);
         running = installed.clone();
-        translators = new MessageTranslator[servers + 1][servers + 1];
+        filters = new MessageFilter[servers + 1][servers + 1];
     }
 
     /**
@@ -86,12 +86,12 @@ public final class Rollout {
 
     /** These servers have a new connection. */
     public void connected(int a, int b) {
-        translators[a][b] = new MessageTranslator(versionBetween(a, b));
-        translators[b][a] = new MessageTranslator(versionBetween(a, b));
+        filters[a][b] = new MessageFilter(versionBetween(a, b));
+        filters[b][a] = new MessageFilter(versionBetween(a, b));
     }
 
-    /** What arrives when {@code message} is sent between these servers; null for nothing. */
-    public Message translate(int from, int to, Message message) {
-        return translators[from][to].translate(message);
+    /** Whether {@code message} arrives when it is sent between these servers. */
+    public boolean passes(int from, int to, Message message) {
+        return filters[from][to].passes(message);
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * fail, and otherwise after it has recovered.
  *
  * <p>The seed chooses the number of voters, the sick one, where the clients are, and whether a healthy server speaks
- * the protocol of 0.6.0, which has fewer standby reasons.
+ * the last release.
  */
 final class SickServerRun {
     private static final long SICK_NANOS = 120 * SECOND;

@@ -182,21 +182,6 @@ class SickServerTest {
         }
     }
 
-    /** At feature level 1 there is no standby, so a server that leaves the view is excluded. */
-    @Test
-    void aServerThatWasOftenExcludedReturnsSoonAfterItsLinksHeal() {
-        Outage outage = new Outage(
-                Outage.config(1, 3, FsyncPolicy.DURABLE, PlantedBug.NONE),
-                settings -> settings.follow(LevelPlan.at(1)));
-        for (int exclusions = 1; exclusions <= 7; exclusions++) {
-            outage.sickness.flap(3, SECOND, 0, outage.simulation.now() + SECOND);
-            outage.runFor(SECOND);
-            assertEquals(List.of(1, 2), outage.members());
-            outage.runFor(20 * SimConfig.FAILURE_TIMEOUT_NANOS);
-            assertEquals(List.of(1, 2, 3), outage.members(), "after " + exclusions + " exclusions");
-        }
-    }
-
     @Test
     void oneEndOfALossyLinkLeaves() {
         Outage outage = Outage.withManyClients(1, 3);

@@ -9,7 +9,6 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import org.lockstep.ensemble.core.EnsembleOptions;
 import org.lockstep.ensemble.core.LagOptions;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.member.PlantedBug;
 import org.lockstep.fsync.FsyncPolicy;
 
@@ -208,19 +207,14 @@ record SimConfig(long seed, int members, int observers, FsyncPolicy policy, Plan
     }
 
     /**
-     * The seed's feature levels. Level 1 has no standby and does not survive {@link Fault#ABSENT_VOTER}. A script or a lying disk
-     * allows no further restarts, and so no upgrade.
+     * The seed's feature levels. A script or a lying disk allows no further restarts, and so no upgrade.
      */
     LevelPlan levels() {
-        if (bug == PlantedBug.ABSENT_VOTER_COUNTED) {
-            return LevelPlan.at(SharedSettings.LEVEL_MIN);
-        }
         if (trouble.faults().contains(Fault.RESTORED_DISKS)) {
             return LevelPlan.NEWEST;
         }
         boolean scripted = endNanos == 0;
-        boolean needsLevel2 = scripted && hasStandby() || trouble.faults().contains(Fault.ABSENT_VOTER);
-        LevelPlan plan = LevelPlan.ofSeed(seed).atLeast(needsLevel2 ? SharedSettings.LEVEL_REPLICATED : SharedSettings.LEVEL_MIN);
+        LevelPlan plan = LevelPlan.ofSeed(seed);
         return scripted || trouble.faults().contains(Fault.LYING_DISK) ? plan.withoutUpgrade() : plan;
     }
 

@@ -107,6 +107,10 @@ final class SimNode {
         return core == null ? null : core.status().view();
     }
 
+    ViewRecord decided() {
+        return core.status().decided();
+    }
+
     long pauseMillisBefore(long viewId) {
         return core.pauses().millisBefore(viewId);
     }
@@ -651,9 +655,8 @@ final class SimNode {
         } else if (send.message() instanceof Message.Accepted accepted) {
             simulation.checker().onAccepted(self, accepted);
         }
-        Message message = simulation.settings().rollout().translate(serverId, send.serverId(), send.message());
-        if (message != null) {
-            simulation.network().send(serverId, send.serverId(), message);
+        if (simulation.settings().rollout().passes(serverId, send.serverId(), send.message())) {
+            simulation.network().send(serverId, send.serverId(), send.message());
         }
     }
 
@@ -826,7 +829,7 @@ final class SimNode {
             simulation.checker().onStateFollowed(self, applied, disk.base());
             simulation.checker().onInstalled(serverId, begin.view(), applied.continuedBy(disk.base()));
             requireOpenView(disk.base());
-            if (servesOutside && ViewRecord.allowsStandby(begin.view())) {
+            if (servesOutside) {
                 keepClients(begin.view().viewId());
             } else {
                 dropClients();

@@ -14,7 +14,7 @@ import org.lockstep.fsync.FsyncPolicy;
 
 /**
  * Each server's configuration and release. {@link Fault#OTHER_SETTINGS} restarts a server with another fsync policy and
- * failure timeout, unless the run starts at feature level 1, where settings must be equal.
+ * failure timeout.
  */
 final class SimSettings {
     private static final long LONG_TIMEOUT_NANOS = 4 * SimConfig.SECOND;
@@ -84,13 +84,10 @@ final class SimSettings {
 
     /** Changes the configuration of a server that has just been stopped. */
     void change(int serverId) {
-        if (config.levels().firstLevel() >= SharedSettings.LEVEL_REPLICATED) {
-            SplittableRandom random = simulation.random();
-            patient[serverId] = random.nextInt(3) == 0;
-            target =
-                    random.nextInt(4) == 0 ? FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)] : target;
-            policies[serverId] = target;
-        }
+        SplittableRandom random = simulation.random();
+        patient[serverId] = random.nextInt(3) == 0;
+        target = random.nextInt(4) == 0 ? FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)] : target;
+        policies[serverId] = target;
     }
 
     /** The faults end: long timeouts would only slow the recovery. */

@@ -28,7 +28,7 @@ class SimulationTest {
 
     private static void runSeeds(long first, long last) {
         long seeds = last - first + 1;
-        Total total = LevelPlan.seeds(first, last).parallel().mapToObj(SimulationTest::run)
+        Total total = LongStream.rangeClosed(first, last).parallel().mapToObj(SimulationTest::run)
                 .reduce(Total.NONE, Total::plus);
         // A simulator in which nothing happens finds nothing.
         assertTrue(total.acknowledged() > 200 * seeds, "acknowledged " + total.acknowledged());

@@ -11,6 +11,7 @@ import static org.lockstep.ensemble.sim.SimConfig.SECOND;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -269,7 +270,7 @@ class StandbyTest {
 
     @Test
     void randomSicknessKeepsThePromises() {
-        LevelPlan.seeds(1, SEEDS).parallel().forEach(seed -> {
+        LongStream.rangeClosed(1, SEEDS).parallel().forEach(seed -> {
             SimConfig config = SimConfig.of(seed, PlantedBug.NONE, 30 * SECOND).sick();
             assertDoesNotThrow(() -> new Simulation(config, null).run(), "seed " + seed);
         });

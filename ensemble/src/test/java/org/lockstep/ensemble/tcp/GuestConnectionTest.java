@@ -83,26 +83,25 @@ class GuestConnectionTest {
     void theNumberOfGuestsIsLimited() throws Exception {
         TestNode member = open(TestNode.patient(first, List.of()), ENSEMBLE);
         for (int id = 2; id < 2 + Transport.GUESTS_MAX; id++) {
-            assertEquals(Hello.Kind.WELCOME, greet(id, "127.0.0.1", 3).kind());
+            assertEquals(Hello.Kind.WELCOME, greet(id, "127.0.0.1").kind());
         }
         assertEquals(
                 "server 1 already has 16 unlisted servers: add server 99 by reconfig",
-                greet(99, "127.0.0.1", 3).text());
+                greet(99, "127.0.0.1").text());
 
         opened.get(1).close();
         TestNode.await("the first guest to be forgotten", () -> !knows(member, 2));
-        assertEquals(Hello.Kind.WELCOME, greet(99, "127.0.0.1", 3).kind());
+        assertEquals(Hello.Kind.WELCOME, greet(99, "127.0.0.1").kind());
     }
 
     @Test
     void aGuestNeedsAUsableAddress() throws Exception {
         TestNode member = open(TestNode.patient(first, List.of()), ENSEMBLE);
 
-        assertEquals(
-                "it claims to be server 2, which is not in the configuration of server 1",
-                greet(2, "127.0.0.1", 2).text());
-        assertEquals(Refusal.UNKNOWN_SERVER, greet(2, "two\nlines", 3).refusal());
-        assertEquals(Hello.Kind.WELCOME, greet(2, "0.0.0.0", 3).kind());
+        Hello answer = greet(2, "two\nlines");
+        assertEquals(Refusal.UNKNOWN_SERVER, answer.refusal());
+        assertEquals("it claims to be server 2, which is not in the configuration of server 1", answer.text());
+        assertEquals(Hello.Kind.WELCOME, greet(2, "0.0.0.0").kind());
         assertEquals(
                 "127.0.0.1",
                 member.call(() -> member.transport.peer(2).address().host()));
@@ -111,7 +110,7 @@ class GuestConnectionTest {
     @Test
     void aGuestAuthenticatesForItsOwnHostAndAgainOnceItIsListed() throws Exception {
         TestNode member = open(TestNode.patient(first, List.of()).withSecurity(new OnlyHost("127.0.0.1")), ENSEMBLE);
-        assertEquals(Refusal.UNPROVEN, greet(2, "localhost", 3).refusal());
+        assertEquals(Refusal.UNPROVEN, greet(2, "localhost").refusal());
         assertFalse(knows(member, 2));
 
         TestNode guest = open(TestNode.patient(second, List.of(first)), null);
@@ -119,7 +118,7 @@ class GuestConnectionTest {
         member.run(() -> member.transport.setPeers(List.of(new PeerAddress(2, "localhost", Ports.free()))));
 
         TestNode.await("the connection to end", () -> member.events.contains("down 2"));
-        assertEquals(Refusal.UNPROVEN, greet(2, "127.0.0.1", 3).refusal());
+        assertEquals(Refusal.UNPROVEN, greet(2, "127.0.0.1").refusal());
     }
 
     @Test
@@ -158,13 +157,13 @@ class GuestConnectionTest {
     }
 
     /** Sends server 1 a hello and returns its answer. The socket stays open. */
-    private Hello greet(int serverId, String host, int version) throws Exception {
+    private Hello greet(int serverId, String host) throws Exception {
         Socket socket = new Socket(InetAddress.getByName(first.host()), first.port());
         opened.add(socket);
         MemberId self = new MemberId(serverId, new UUID(serverId, 1), 1);
-        PeerAddress address = version < 3 ? null : new PeerAddress(serverId, host, second.port());
+        PeerAddress address = new PeerAddress(serverId, host, second.port());
         socket.getOutputStream()
-                .write(new Hello(Hello.Kind.ORDER, self, 1, null, null, null, 2, version, address).encode());
+                .write(new Hello(Hello.Kind.ORDER, self, 1, null, null, null, 9, 10, address).encode());
 
         byte[] prefix = socket.getInputStream().readNBytes(Hello.PREFIX_BYTES);
         int rest = ByteBuffer.wrap(prefix).getShort(Hello.PREFIX_BYTES - Short.BYTES);

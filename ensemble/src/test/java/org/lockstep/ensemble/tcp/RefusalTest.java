@@ -22,8 +22,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.lockstep.ensemble.codec.MalformedMessageException;
+import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
+import org.lockstep.ensemble.core.SharedSettings;
 
 /** Who is not let in, and what both sides log. */
 @Timeout(600)
@@ -156,8 +158,8 @@ class RefusalTest {
             ffffffffffff0000000000000000000200000014 | an Apache ZooKeeper server in leader election
             1603010200010001fc0303 | a TLS client
             0102030405060708090a | an unknown protocol, starting with the bytes 0102030405060708
-            4c4f434b535445500002000400000000 | an empty hello
-            4c4f434b5354455000020008000000000000000000 | the checksum of its hello is wrong
+            4c4f434b535445500003000400000000 | an empty hello
+            4c4f434b5354455000030008000000000000000000 | the checksum of its hello is wrong
             """)
     void whoSpeaksAnotherProtocol(String hex, String what) throws IOException {
         try (Socket socket = new Socket("127.0.0.1", first.port())) {
@@ -185,15 +187,28 @@ class RefusalTest {
 
     @Test
     void anotherVersionOfTheProtocolIsAnsweredInWordsItKnows() throws IOException, MalformedMessageException {
-        byte[] future = new Hello(Hello.Kind.ORDER, new MemberId(2, new UUID(2, 2), 1), 1, null, null, null).encode();
+        byte[] future = hello(Hello.Kind.ORDER, new MemberId(2, new UUID(2, 2), 1), null).encode();
         future[9] = 11;
         ByteBuffer.wrap(future).putInt(future.length - 4, crc(future));
         Hello answer = exchange(future);
 
         assertEquals(Hello.Kind.REFUSED, answer.kind());
         assertEquals(Refusal.OTHER_VERSION, answer.refusal());
-        assertEquals("it speaks version 11 of the protocol, this server versions 2 to 10", answer.text());
-        log.await("it speaks version 11 of the protocol, this server versions 2 to 10");
+        assertEquals("it speaks version 11 of the protocol, this server versions 9 to 10", answer.text());
+        log.await("it speaks version 11 of the protocol, this server versions 9 to 10");
+    }
+
+    @Test
+    void anOlderReleaseIsToldBothWaysToUpgrade() throws IOException, MalformedMessageException {
+        Hello answer = exchange(new Hello(Hello.Kind.ORDER, new MemberId(2, new UUID(2, 2), 1), 1, ENSEMBLE, null, null, 8, 8, second).encode());
+
+        assertEquals(Refusal.OTHER_VERSION, answer.refusal());
+        assertEquals("it speaks version 8 of the protocol, this server versions 9 to 10. " + SharedSettings.UPGRADE_ADVICE, answer.text());
+    }
+
+    private static Hello hello(Hello.Kind kind, MemberId member, UUID ensembleId) {
+        return new Hello(kind, member, 1, ensembleId, null, null, ProtocolVersions.OLDEST, ProtocolVersions.NEWEST,
+                new PeerAddress(member.serverId(), "127.0.0.1", 1));
     }
 
     private static int crc(byte[] hello) {
@@ -220,7 +235,7 @@ class RefusalTest {
     /** Dials as server 2 would, as far as the welcome. */
     private static void dialAsTwo(Socket socket) throws IOException, MalformedMessageException {
         socket.setSoTimeout((int) TestNode.PATIENCE_MILLIS);
-        socket.getOutputStream().write(new Hello(Hello.Kind.ORDER, new MemberId(2, new UUID(2, 2), 1), 1, null, null, null)
+        socket.getOutputStream().write(hello(Hello.Kind.ORDER, new MemberId(2, new UUID(2, 2), 1), null)
                 .encode());
         assertEquals(Hello.Kind.WELCOME, read(new DataInputStream(socket.getInputStream())).kind());
     }
@@ -262,7 +277,7 @@ class RefusalTest {
     @Test
     void aHelloIsDecodedOrRefusedWhateverItsBytes() {
         java.util.Random random = new java.util.Random(5);
-        byte[] whole = new Hello(Hello.Kind.BULK, new MemberId(200, new UUID(2, 2), 1), 1, ENSEMBLE, null, null).encode();
+        byte[] whole = hello(Hello.Kind.BULK, new MemberId(200, new UUID(2, 2), 1), ENSEMBLE).encode();
         for (int i = 0; i < 20_000; i++) {
             byte[] bytes = java.util.Arrays.copyOf(whole, i % 3 == 0 ? random.nextInt(whole.length) : whole.length);
             for (int flips = random.nextInt(4); flips > 0 && bytes.length > 0; flips--) {

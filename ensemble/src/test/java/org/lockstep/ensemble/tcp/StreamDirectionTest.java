@@ -8,7 +8,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -17,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.lockstep.ensemble.core.BulkReceiver;
 import org.lockstep.ensemble.core.BulkSender;
-import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
 
 /** Bulk streams between two servers of which only one can dial the other. Server 2 dials the main connection. */
@@ -115,29 +112,6 @@ class StreamDirectionTest {
         resolvable.add(second.host());
         assertEquals(FINISHED, send(one, 2, "dialed").get());
         awaitNoStreams();
-    }
-
-    @Test
-    void aPeerOfProtocolVersion2IsDialedByTheSender() throws Exception {
-        one = open(first, second, guardOfOne);
-        MemberId old = new MemberId(2, new UUID(2, 7), 1);
-        try (Socket main = new Socket(InetAddress.getLoopbackAddress(), first.port());
-                ServerSocket listener = new ServerSocket(second.port(), 5, InetAddress.getLoopbackAddress())) {
-            main.getOutputStream().write(new Hello(Hello.Kind.ORDER, old, 1, null, null, null).encode());
-            assertEquals(Hello.Kind.WELCOME, readHello(main).kind());
-            main.getOutputStream().write(startFrame());
-            TestNode.await("the connection", () -> one.isConnected(2));
-
-            assertEquals(
-                    "cannot reach server 2 at " + second + ": unknown host name",
-                    send(one, 2, "lost").get());
-            resolvable.add(second.host());
-            send(one, 2, "dialed");
-            try (Socket stream = listener.accept()) {
-                assertEquals(Hello.Kind.BULK, readHello(stream).kind());
-            }
-            assertEquals(0, main.getInputStream().available(), "a frame that version 2 does not know");
-        }
     }
 
     private byte[] startFrame() {

@@ -370,7 +370,7 @@ final class LanePeer {
         }
     }
 
-    /** The server that was dialed answers only after its probe: a peer of release c6746b5c sends as soon as it has the answer. */
+    /** The server that was dialed answers only after its probe. */
     private void awaitProbe(LaneLink probing, long deadlineNanos) {
         if (link != probing) {
             return;

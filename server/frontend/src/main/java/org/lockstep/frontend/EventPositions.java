@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.EventReceipts;
 import org.lockstep.frontend.connection.FrontendClock;
@@ -50,9 +49,7 @@ final class EventPositions {
     }
 
     private boolean isEnabled() {
-        return state.featureLevel() >= SharedSettings.LEVEL_SESSION_PROGRESS
-                && state.journal().isEnabled()
-                && isReplayOn.getAsBoolean();
+        return state.journal().isEnabled() && isReplayOn.getAsBoolean();
     }
 
     /** To be called for every request, before it enters the pipeline. */

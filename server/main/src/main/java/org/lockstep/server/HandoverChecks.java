@@ -53,6 +53,10 @@ final class HandoverChecks {
                 throw HandoverException.failed("dataDir " + config.dataDir() + " cannot be read: " + e);
             }
         }
+        Optional<String> obstacle = UpgradeCheck.refusal(config);
+        if (obstacle.isPresent()) {
+            throw HandoverException.failed(obstacle.get());
+        }
         checkRdma(config.ensemble());
         Closer closer = new Closer();
         try {

@@ -137,6 +137,7 @@ public final class LockstepServer implements AutoCloseable {
 
     /** Starts a server. {@code fatal} must end the process, or at least never let this server be used again. */
     public static LockstepServer start(ServerConfig config, FatalHandler fatal) throws StartException {
+        UpgradeCheck.require(config);
         return start(config, fatal, new InheritedListeners());
     }
 
@@ -147,6 +148,7 @@ public final class LockstepServer implements AutoCloseable {
 
     /** Starts the server of a new process, whose code is still cold. */
     static LockstepServer startCold(ServerConfig config, FatalHandler fatal) throws StartException {
+        UpgradeCheck.require(config);
         return start(config, fatal, new InheritedListeners(), new JoinRehearsal(EmbeddedScratchServer::start, config));
     }
 

@@ -116,7 +116,7 @@ final class SettingsWatch {
 
     private void logChanges(SharedSettings inForce) {
         ViewRecord newest = replica.status().decided();
-        if (newest == null || newest.featureLevel() != inForce.featureLevel()) {
+        if (newest == null || ViewRecord.isOutdated(newest) || newest.featureLevel() != inForce.featureLevel()) {
             return; // an empty or lagging server does not know yet what is in force
         }
         SharedSettings before = logged;

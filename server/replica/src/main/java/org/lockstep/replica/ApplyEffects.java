@@ -79,9 +79,6 @@ final class ApplyEffects {
         if (!(effect instanceof Effect.BeginView begin && begin.fromDisk())) {
             return true;
         }
-        if (!ViewRecord.allowsStandby(begin.view())) {
-            view.dismissClients(); // the members may order again what this process has forwarded
-        }
         if (!view.hasClients()) {
             dropRequests();
         }
@@ -110,7 +107,7 @@ final class ApplyEffects {
         if (effect.fromDisk()) {
             own.beginMembership();
         }
-        own.setMayStandBy(ViewRecord.allowsStandby(next) && next.voters().size() > 1);
+        own.setMayStandBy(next.voters().size() > 1);
         view.begin(next, self(), current.core().pauses().millisBefore(next.viewId()));
         checkpoints.enter(next);
         catchUp.viewBegan(next);

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.lockstep.ensemble.sim.LevelPlan;
 
 /**
  * Crashes the real log and state at any file operation, and compares what a restart finds with what was acknowledged.
@@ -70,7 +70,7 @@ class StorageCrashTest {
     }
 
     private static void check(long firstSeed, long seeds) {
-        long recoveries = LevelPlan.seeds(firstSeed, firstSeed + seeds - 1)
+        long recoveries = LongStream.rangeClosed(firstSeed, firstSeed + seeds - 1)
                 .map(seed -> assertDoesNotThrow(() -> UNMODIFIED.run(seed), "seed " + seed))
                 .sum();
         assertTrue(recoveries >= MIN_RECOVERIES_PER_SEED * seeds, "only " + recoveries + " recoveries were checked");

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.lockstep.ensemble.core.member.PlantedBug;
-import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.replica.sim.FaultSearch.Mode;
 
@@ -74,7 +74,7 @@ class AvailabilityTest {
 
     @Test
     void writesCompleteWhileFaultsLast() {
-        LevelPlan.seeds(1, SEEDS).parallel().forEach(seed -> {
+        LongStream.rangeClosed(1, SEEDS).parallel().forEach(seed -> {
             LastingFaults faults = new LastingFaults(seed, null);
             assertDoesNotThrow(faults::run, "seed " + seed + ": " + faults);
         });

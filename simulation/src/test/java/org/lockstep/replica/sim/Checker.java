@@ -113,7 +113,7 @@ final class Checker {
     /** A member's promise in the first round need not be stored, because its next process refuses that round. */
     private static boolean mayForget(Machine machine, Message.Promise promise) {
         ViewRecord view = machine.disk().installed;
-        return promise.ballot().round() == Ballot.FIRST_ROUND && ViewRecord.allowsQuickChange(view)
+        return promise.ballot().round() == Ballot.FIRST_ROUND && view != null
                 && view.viewId() == promise.viewId() - 1;
     }
 

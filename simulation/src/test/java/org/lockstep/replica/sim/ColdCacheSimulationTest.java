@@ -3,12 +3,12 @@ package org.lockstep.replica.sim;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.ensemble.sim.SourceEdit;
 import org.lockstep.replica.sim.FaultSearch.Mode;
 
@@ -47,7 +47,7 @@ class ColdCacheSimulationTest {
     @ValueSource(
             longs = {0, SimConfig.FIRST_STANDBY_SEED, SimConfig.FIRST_MEMBERSHIP_SEED, SimConfig.FIRST_KEEPER_SEED})
     void everySeedKeepsThePromises(long firstSeed) {
-        LevelPlan.seeds(firstSeed + 1, firstSeed + SEEDS).parallel().forEach(ColdCacheSimulationTest::run);
+        LongStream.rangeClosed(firstSeed + 1, firstSeed + SEEDS).parallel().forEach(ColdCacheSimulationTest::run);
     }
 
     @Test

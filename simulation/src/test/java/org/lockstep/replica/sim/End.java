@@ -62,7 +62,7 @@ final class End implements Transport {
     public void send(int serverId, Message message) {
         process.requireAlive();
         network.checker().said(process.machine(), message);
-        Message sent = network.areConnected(self.serverId(), serverId) ? network.translate(self.serverId(), serverId, message) : null;
+        Message sent = network.areConnected(self.serverId(), serverId) && network.passes(self.serverId(), serverId, message) ? message : null;
         if (sent != null) {
             queued.computeIfAbsent(serverId, key -> new ArrayList<>()).add(sent);
         }
@@ -118,7 +118,7 @@ final class End implements Transport {
         return stream;
     }
 
-    /** A third of the pairs lack short streams, as if one ran an older release. */
+    /** A third of the pairs lack short streams, so that both ways are used. */
     @Override
     public boolean sendShortStream(int serverId, byte[] head, byte[] chunk) {
         process.requireAlive();

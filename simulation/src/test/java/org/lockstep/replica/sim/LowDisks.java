@@ -47,12 +47,8 @@ final class LowDisks {
         world = simulation.world();
         machines = IntStream.of(1, 2, 3).mapToObj(simulation::machine).toList();
         low = simulation.machine(3);
-        if (number % 2 == 0) {
-            simulation.settings().keepLevel5ReleaseOn(id -> id != low.serverId());
-        }
     }
 
-    /** In even runs, the other two servers run release 0.6.0. */
     static void run(SecondFault fault, long number) {
         LowDisks run = new LowDisks(number);
         run.simulation.runScript(() -> run.script(fault));

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.server.config.EnsembleServer;
 
 /** Runs in which a {@link MembershipOperator} works. {@code -Dreplica.membershipSeeds=N} sets their number. */
@@ -22,7 +22,7 @@ class MembershipSimulationTest {
 
     @Test
     void changesFinishAndClientsKeepTheirGuarantees() {
-        long changes = LevelPlan.seeds(FIRST, FIRST + SEEDS - 1)
+        long changes = LongStream.rangeClosed(FIRST, FIRST + SEEDS - 1)
                 .parallel()
                 .map(MembershipSimulationTest::changesOf)
                 .sum();

@@ -3,15 +3,12 @@ package org.lockstep.replica.sim;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
-import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.TransportListener;
 import org.lockstep.ensemble.sim.Rollout;
 
@@ -23,7 +20,6 @@ final class Network {
     /** The transport closes a connection on which nothing arrives for so long. */
     private static final long SILENCE_NANOS = 2 * World.SECOND;
     static final int ALL_SERVERS = -1;
-    private static final int LOW_DISK_VERSION = 7;
 
     private final World world;
     private final Checker checker;
@@ -110,20 +106,9 @@ final class Network {
         }
     }
 
-    /** What arrives when {@code message} is sent between these servers; null for nothing. */
-    Message translate(int from, int to, Message message) {
-        if (message instanceof Message.Settings sent && !knowsLowDiskPolicy(from)) {
-            Map<String, String> details = new TreeMap<>(sent.settings().details());
-            details.keySet().removeAll(List.of("space", "stateSize"));
-            ServerSettings older = new ServerSettings(sent.settings().wanted(), sent.settings().activation(), details);
-            return rollout.get().translate(from, to, new Message.Settings(older));
-        }
-        return rollout.get().translate(from, to, message);
-    }
-
-    /** Releases up to 0.6.0 neither announce their free space nor step out. */
-    boolean knowsLowDiskPolicy(int serverId) {
-        return rollout.get().versionBetween(serverId, serverId) >= LOW_DISK_VERSION;
+    /** Whether {@code message} arrives when it is sent between these servers. */
+    boolean passes(int from, int to, Message message) {
+        return rollout.get().passes(from, to, message);
     }
 
     boolean areConnected(int a, int b) {

@@ -3,9 +3,9 @@ package org.lockstep.replica.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.lockstep.ensemble.sim.LevelPlan;
 
 /**
  * The slower mode: beside its model the real log runs, on files that fail now and then, and lose at a power loss what was not flushed,
@@ -18,7 +18,7 @@ class RealLogTest {
 
     @Test
     void theRealLogIsAsItsModel() {
-        long answered = LevelPlan.seeds(1, SEEDS).parallel().map(RealLogTest::runTwice).sum();
+        long answered = LongStream.rangeClosed(1, SEEDS).parallel().map(RealLogTest::runTwice).sum();
         assertTrue(answered > 100 * SEEDS, "a simulator in which nothing happens finds nothing: " + answered);
     }
 

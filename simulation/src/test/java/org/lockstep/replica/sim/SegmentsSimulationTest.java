@@ -2,9 +2,9 @@ package org.lockstep.replica.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.lockstep.ensemble.sim.LevelPlan;
 
 /** The real log with tiny segments, through power losses and I/O errors. */
 @Tag("slow")
@@ -14,7 +14,7 @@ class SegmentsSimulationTest {
 
     @Test
     void theRealLogMatchesItsModel() {
-        long answered = LevelPlan.seeds(SimConfig.FIRST_SEGMENTS_SEED + 1, SimConfig.FIRST_SEGMENTS_SEED + SEEDS)
+        long answered = LongStream.rangeClosed(SimConfig.FIRST_SEGMENTS_SEED + 1, SimConfig.FIRST_SEGMENTS_SEED + SEEDS)
                 .parallel()
                 .map(SegmentsSimulationTest::run)
                 .sum();

@@ -13,7 +13,7 @@ import org.lockstep.replica.sim.Illness.Kind;
 /**
  * One server is ill for two minutes, and the clients of the others must hardly notice. In odd runs, so many others then
  * fail that the sick server is needed. Once cured, it must return by itself. Every third run has a server of
- * release 0.6.0.
+ * the last release.
  */
 final class SickServer {
     private static final long ILL_NANOS = 120 * SECOND;
@@ -52,7 +52,7 @@ final class SickServer {
                 .filter(machine -> machine != sick)
                 .toList();
         if (number % 3 == 2) {
-            simulation.settings().keepLevel5ReleaseOn(id -> id == healthy.get(0).serverId());
+            simulation.settings().keepLastReleaseOn(id -> id == healthy.get(0).serverId());
         }
     }
 

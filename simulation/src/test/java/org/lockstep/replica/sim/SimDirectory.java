@@ -44,7 +44,6 @@ final class SimDirectory implements Storage, OwnerRecord {
     private boolean stateDamaged;
     private boolean stateCondemned;
     private boolean fitsTwoStates = true;
-    private boolean knowsSize = true;
     private int refusedImports;
     private long extraLogBytesMax = Long.MAX_VALUE;
     private boolean discardsState;
@@ -153,11 +152,6 @@ final class SimDirectory implements Storage, OwnerRecord {
         fitsTwoStates = value;
     }
 
-    /** Whether senders announce the size of their state, which release 0.4.0 does not. */
-    void setKnowsSize(boolean value) {
-        knowsSize = value;
-    }
-
     /** How much log the disk can spare for other servers. */
     void setExtraLogBytesMax(long bytes) {
         extraLogBytesMax = bytes;
@@ -233,8 +227,7 @@ final class SimDirectory implements Storage, OwnerRecord {
         imported = null;
         if (!fitsTwoStates && stored.mark() != null) {
             refusedImports++;
-            throw new StateDoesNotFitException(
-                    "the disk is too small", header, knowsSize, () -> knowsSize || fitsTwoStates);
+            throw new StateDoesNotFitException("the disk is too small", header, true, () -> true);
         }
         machine.volume().beginImport(header, simulation.offeredBytes().get(ByteBuffer.wrap(header)));
         return StateDisk.copyIn(header, machine.process(), whole -> imported = whole);

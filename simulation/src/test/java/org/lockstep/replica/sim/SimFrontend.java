@@ -50,12 +50,7 @@ final class SimFrontend {
         this.frontend = SimFrontends.open(machine.serverId(), loop, process, Proxies.of(RequestOrder.class, order), lostWrites,
                 simulation.config().seed() % TIGHT_SEEDS == 0, machine.overrides.budgets);
         frontend.setOutages(backend.replica().status().outages());
-        if (simulation.network().knowsLowDiskPolicy(machine.serverId())) {
-            LowDiskWiring.connect(machine.volume(), backend.replica(), frontend, process::execute);
-        } else {
-            backend.replica().setRoomIsScarce(machine.volume()::isScarce);
-            frontend.setDiskLevel(() -> machine.volume().freeSpace().level());
-        }
+        LowDiskWiring.connect(machine.volume(), backend.replica(), frontend, process::execute);
         this.door = new SimDoor(loop, Proxies.of(Reception.class, this::receive));
         if (backend.reconfig() != null) {
             frontend.offerReconfig(backend.reconfig());

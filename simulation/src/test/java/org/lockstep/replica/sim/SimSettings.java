@@ -53,14 +53,14 @@ final class SimSettings {
         Arrays.fill(wanted, usualSettings(plan.firstLevel()));
     }
 
-    /** Makes a script stay at the first level of that seed, but never at level 1. Other scripts run the newest. */
+    /** Makes a script stay at the first level of that seed. Other scripts run the newest. */
     void stayAtLevelOf(long seed) {
-        follow(LevelPlan.ofSeed(seed).atLeast(SharedSettings.LEVEL_REPLICATED).withoutUpgrade());
+        follow(LevelPlan.ofSeed(seed).withoutUpgrade());
     }
 
-    /** Makes a script stay in the middle of an upgrade from 0.6.0, which treats sick servers differently. */
-    void keepLevel5ReleaseOn(IntPredicate isOld) {
-        follow(new LevelPlan(LevelPlan.at(SharedSettings.LEVEL_HISTORIES).start(), true));
+    /** Makes a script stay in the middle of an upgrade from the last release. */
+    void keepLastReleaseOn(IntPredicate isOld) {
+        follow(LevelPlan.upgradeFrom(1));
         IntStream.rangeClosed(1, config.servers()).filter(isOld.negate()).forEach(rollout::switchRelease);
     }
 
@@ -76,17 +76,16 @@ final class SimSettings {
     }
 
     private static SharedSettings withKeeperExtensions(SharedSettings settings, boolean on) {
-        return settings.withLevel3Settings(
-                settings.journalBytes(), on && settings.featureLevel() >= SharedSettings.LEVEL_TABLES);
+        return settings.withLevel3Settings(settings.journalBytes(), on);
     }
 
     private boolean changesOften() {
-        return config.seed() % 4 == 1 && !config.changesMembership() && plan.firstLevel() > SharedSettings.LEVEL_MIN;
+        return config.seed() % 4 == 1 && !config.changesMembership();
     }
 
     /** Whether ClickHouse Keeper's extensions may be off for a part of the run. */
     boolean changesKeeperExtensions() {
-        return plan.firstLevel() < SharedSettings.LEVEL_TABLES || changesOften();
+        return changesOften();
     }
 
     /** Begins a random run, before any server starts. */

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.lockstep.ensemble.sim.LevelPlan;
 
 /** The normal budget: {@code -Dreplica.seeds=N} seeds of 30 simulated seconds and more. The quick seeds and every tenth one run twice. */
 class SimulationTest {
@@ -29,11 +29,11 @@ class SimulationTest {
     @Tag("slow")
     @Test
     void combinedFeaturesPass() {
-        LevelPlan.seeds(1, 5).forEach(number -> assertDoesNotThrow(() -> ServerFamily.COMBINED.run(number, null), "combined:" + number));
+        LongStream.rangeClosed(1, 5).forEach(number -> assertDoesNotThrow(() -> ServerFamily.COMBINED.run(number, null), "combined:" + number));
     }
 
     private static void check(long first, long last) {
-        List<Simulation.Result> results = LevelPlan.seeds(first, last).parallel()
+        List<Simulation.Result> results = LongStream.rangeClosed(first, last).parallel()
                 .mapToObj(seed -> seed <= QUICK_SEEDS || seed % 10 == 0 ? runTwice(seed) : run(seed)).toList();
         long answered = results.stream().mapToLong(Simulation.Result::answered).sum();
         assertTrue(answered > 100 * results.size(), "a simulator in which nothing happens finds nothing: " + answered);

@@ -41,26 +41,6 @@ final class SmallDiskReturn {
         run.simulation.runScript(run::outliveTheOffer);
     }
 
-    /** The others announce no size, so it does not try again until it has more space. */
-    static void besideAnOlderRelease(long number) {
-        SmallDiskReturn run = new SmallDiskReturn(number);
-        run.simulation.runScript(run::backOff);
-    }
-
-    private Void backOff() {
-        fallBehind();
-        returning.directory().setKnowsSize(false);
-        returning.start();
-        world.runUntil(world.now() + 30 * SECOND);
-        int attempts = returning.directory().refusedImports();
-        require(attempts == 1, "it fills its disk %d times", attempts);
-
-        returning.directory().setFitsTwoStates(true);
-        require(world.runTo(() -> returning.directory().copies() > 0, 10 * SECOND), "it does not use the new space");
-        simulation.finish();
-        return null;
-    }
-
     private Void outliveTheOffer() {
         fallBehind();
         returning.start();

@@ -29,11 +29,6 @@ class SmallDiskReturnTest {
         SmallDiskReturn.whileAServerDies(number);
     }
 
-    @Test
-    void itFillsItsDiskOnlyOnceWithAStateOfUnknownSize() {
-        SmallDiskReturn.besideAnOlderRelease(1);
-    }
-
     @Tag("planted")
     @Test
     void theSimulatorFindsAStateThatIsDeletedWithoutAMajority() throws Exception {

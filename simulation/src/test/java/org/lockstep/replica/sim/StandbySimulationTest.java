@@ -3,9 +3,9 @@ package org.lockstep.replica.sim;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.lockstep.ensemble.sim.LevelPlan;
 
 /**
  * Runs with a lag timeout, short pauses and planned stops, so that servers move to standby and back while their clients
@@ -17,7 +17,7 @@ class StandbySimulationTest {
 
     @Test
     void clientsKeepTheirGuaranteesAcrossBothTransitions() {
-        long demotions = LevelPlan.seeds(SimConfig.FIRST_STANDBY_SEED + 1, SimConfig.FIRST_STANDBY_SEED + SEEDS)
+        long demotions = LongStream.rangeClosed(SimConfig.FIRST_STANDBY_SEED + 1, SimConfig.FIRST_STANDBY_SEED + SEEDS)
                 .parallel()
                 .map(StandbySimulationTest::demotionsOf)
                 .sum();

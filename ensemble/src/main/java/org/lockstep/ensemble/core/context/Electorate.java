@@ -19,8 +19,7 @@ import org.lockstep.ensemble.core.time.DoublingDelay;
  * newer {@link Roster} takes effect with the next view: a majority of the old voters and one of the new ones accept it, so no
  * two views can follow the same one, whoever knows of the change already.
  *
- * <p>A new voter can vote only once it has caught up and a view lists its disk. From feature level 2 on it counts in no majority
- * until then. At level 1 it counts at once, so the change waits for it as long as it is running.
+ * <p>A new voter can vote only once it has caught up and a view lists its disk. It counts in no majority until then.
  */
 public final class Electorate {
     /** For a new voter that is heard, and copies: so many failure timeouts. One that is not heard is missed sooner. */
@@ -131,11 +130,7 @@ public final class Electorate {
 
     /** Whether this server counts, and has not replaced the disk that holds its vote. */
     boolean counts(MemberId member) {
-        if (!counts(member.serverId())) {
-            return false;
-        }
-        return decided == null || decided.listsDisk(member.serverId(), member.diskId())
-                || decided.listsDisk(member.serverId(), Voter.UNKNOWN_DISK);
+        return counts(member.serverId()) && (decided == null || decided.mayVote(member));
     }
 
     /** Whether this voter remains after the pending change of voters, or no change is pending. */
@@ -240,8 +235,7 @@ public final class Electorate {
     }
 
     private boolean isWorthWaiting(int serverId, Peers peers, long nowNanos) {
-        boolean catchesUp = peers.mayCatchUp(serverId);
-        int timeouts = catchesUp ? PATIENCE_TIMEOUTS : SILENCE_TIMEOUTS;
-        return catchesUp && decided.settings() == null || nowNanos - pendingSince < timeouts * options.failureTimeoutNanos();
+        int timeouts = peers.mayCatchUp(serverId) ? PATIENCE_TIMEOUTS : SILENCE_TIMEOUTS;
+        return nowNanos - pendingSince < timeouts * options.failureTimeoutNanos();
     }
 }

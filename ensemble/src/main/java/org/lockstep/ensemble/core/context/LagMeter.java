@@ -142,7 +142,7 @@ public final class LagMeter {
 
     /** Whether this server looks for lagging members in this view. */
     public boolean isEnabledIn(@Nullable ViewRecord view) {
-        return context.options.lag().isEnabled() && ViewRecord.allowsStandby(view);
+        return context.options.lag().isEnabled() && view != null;
     }
 
     /**

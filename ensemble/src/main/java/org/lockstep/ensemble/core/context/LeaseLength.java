@@ -68,7 +68,6 @@ final class LeaseLength {
         return Math.min(first, Math.min(second, third)) > FAR_NANOS;
     }
 
-    /** Voters that speak protocol version 2 wait for 0.9 failure timeouts, whatever is stated. */
     long longestNanos() {
         return Math.min(NANOS_MAX, context.options.failureTimeoutNanos() * 8 / 10);
     }
@@ -77,9 +76,7 @@ final class LeaseLength {
         EnsembleOptions options = context.options;
         long nanos = Math.max(options.failureTimeoutNanos() / 4, HEARTBEATS_PER_LEASE * options.heartbeatNanos());
         if (context.lagMeter.isEnabledIn(view)) {
-            // A lease that cannot be renewed during a view change should outlast a quick one.
-            long shortest = ViewRecord.allowsQuickChange(view) ? shortNanos : RARE_READS_NANOS;
-            nanos = Math.min(nanos, Math.max(shortest, options.lag().timeoutNanos()));
+            nanos = Math.min(nanos, Math.max(shortNanos, options.lag().timeoutNanos()));
         }
         return Math.min(Math.max(nanos, ROUND_TRIPS_PER_LEASE * roundTripNanos()), longestNanos());
     }

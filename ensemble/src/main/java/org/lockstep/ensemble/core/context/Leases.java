@@ -4,7 +4,6 @@ import java.util.List;
 import org.lockstep.ensemble.core.Invariants;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.time.RunningClock;
 
@@ -20,7 +19,7 @@ import org.lockstep.ensemble.core.time.RunningClock;
  *
  * <p>A view with other voters ends all grants in the same way, because its majorities need not overlap with the old ones. For the same
  * reason a voter then grants only to members that know of that view: any other would count the grant towards a majority of the old
- * voters. Releases before feature level 4 lack that rule, so below it a member asks for no lease once it has promised.
+ * voters.
  *
  * <p>Without reads, a member asks for a lease of no length with its idle heartbeat. That delays no failover, and proves afterwards
  * that it was still a member, which is all that sessions need.
@@ -50,7 +49,6 @@ public final class Leases {
     /** Every view from this one to {@link #decided} has the same voters. */
     private long votersSince;
     private boolean hasVote;
-    private boolean hasPromised;
     /** The successor of {@link #decided} that this voter has accepted last, or null. */
     private ViewRecord accepted;
     /** One that it will accept as soon as the leases have ended, or null. */
@@ -102,17 +100,8 @@ public final class Leases {
             return known == null ? new Other(serverId) : known;
         }).toArray(Other[]::new);
         for (Other other : others) {
-            other.boundUntil = Math.max(other.boundUntil, passed.now() + withMargin(unstatedNanos()));
+            other.boundUntil = Math.max(other.boundUntil, passed.now() + withMargin(LeaseLength.NANOS_MAX));
         }
-    }
-
-    /**
-     * The longest that a member may rely on a lease whose duration is not known here. Only the release with protocol version 2 exceeds
-     * {@link LeaseLength#NANOS_MAX}, and it is in no view above feature level 1.
-     */
-    private long unstatedNanos() {
-        boolean mayHaveOldRelease = decided == null || decided.featureLevel() < SharedSettings.LEVEL_REPLICATED;
-        return mayHaveOldRelease ? Math.max(LeaseLength.NANOS_MAX, context.options.failureTimeoutNanos() * 8 / 10) : LeaseLength.NANOS_MAX;
     }
 
     /** By default, chrony slews a clock by up to a twelfth, so two rates can differ by 18.2 %. */
@@ -134,24 +123,15 @@ public final class Leases {
      *
      * @param newest the newest view known to be decided; null without one
      * @param mayVote whether this process has a vote on its successor
-     * @param promised whether it has promised in that election
      * @param acceptedNext the successor that it has accepted last, or null
      * @param heldNext the successor that it will accept when the leases have ended, or null
      */
-    public void followVote(ViewRecord newest, boolean mayVote, boolean promised, ViewRecord acceptedNext, ViewRecord heldNext) {
+    public void followVote(ViewRecord newest, boolean mayVote, ViewRecord acceptedNext, ViewRecord heldNext) {
         if (newest != null && (decided == null || newest.viewId() > decided.viewId() + 1 || !hasSameVoters(newest))) {
             votersSince = newest.viewId();
         }
-        boolean isFirstKnown = decided == null && newest != null;
         decided = newest;
-        if (isFirstKnown) {
-            // This process has granted nothing yet, and now knows which releases may hold its predecessor's grants.
-            for (Other other : others) {
-                other.boundUntil = Math.min(other.boundUntil, passed.now() + withMargin(unstatedNanos()));
-            }
-        }
         hasVote = mayVote && newest != null;
-        hasPromised = promised;
         accepted = acceptedNext;
         held = heldNext;
     }
@@ -228,7 +208,7 @@ public final class Leases {
     }
 
     private boolean mayAsk() {
-        return !clockRanBack && (!hasPromised || ViewRecord.allowsQuickChange(decided)) && mayGrant(context.self);
+        return !clockRanBack && mayGrant(context.self);
     }
 
     private boolean mayGrant(MemberId member) {
@@ -286,7 +266,7 @@ public final class Leases {
 
     private void onRequest(Other other, Message.Lease lease) {
         // The holder's stated duration counts, because this voter's own timeouts may be shorter.
-        long until = passed.now() + withMargin(lease.nanos() == 0 ? unstatedNanos() : lease.nanos());
+        long until = passed.now() + withMargin(lease.nanos());
         boolean isRepeatedWithGrant = lease.granted() > 0 && lease.asked() <= other.answered;
         if (isRepeatedWithGrant || clockRanBack || !mayGrant(other.member)) {
             other.boundUntil = Math.min(other.boundUntil, until);
@@ -296,8 +276,6 @@ public final class Leases {
                 "server %s gets a lease, but the accepted view %s leaves it out", other.serverId, decided.viewId() + 1);
         other.boundUntil = until;
         other.answered = lease.asked();
-        // Before protocol version 5, a voter forgets a request if the next message does not repeat it.
-        // In version 2, that even returns the lease.
         boolean repeats = lastAsked > ignoredUpTo;
         context.out.send(other.serverId, new Message.Lease(repeats ? lastAsked : 0, lease.asked(), other.member.incarnation(),
                 repeats ? remainingNanos() : 0));

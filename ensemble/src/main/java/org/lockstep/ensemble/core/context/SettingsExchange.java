@@ -17,8 +17,8 @@ import org.lockstep.ensemble.core.ViewRecord;
  *
  * <p>One voter can make a setting stricter, but relaxing it takes all of them. So no voter ever serves with weaker
  * guarantees than it is configured for, and a rolling change switches exactly once. A voter that cannot be reached
- * counts as wanting what is in force. A server that sends no settings is an older release, and holds the ensemble at
- * feature level 1. Otherwise the level rises to the highest that all running servers allow.
+ * counts as wanting what is in force. The level rises to the highest that all running servers allow. The successor
+ * of a view that this release does not serve has the lowest level that it does, whoever is missing.
  */
 @NullMarked
 public final class SettingsExchange {
@@ -81,48 +81,43 @@ public final class SettingsExchange {
     }
 
     /**
-     * The settings of the next view; null for feature level 1.
+     * The settings of the next view.
      *
      * @param previous the view before it; null for the first
      * @param voterIds the voters of the next view; for the first view, its founders
      */
-    public @Nullable SharedSettings next(@Nullable ViewRecord previous, List<Integer> voterIds) {
+    public SharedSettings next(@Nullable ViewRecord previous, List<Integer> voterIds) {
         return next(previous, voterIds, false);
     }
 
     /** @param skipsDelay whether the level rises without waiting for {@code featureLevelDelay} */
-    public @Nullable SharedSettings next(@Nullable ViewRecord previous, List<Integer> voterIds, boolean skipsDelay) {
+    public SharedSettings next(@Nullable ViewRecord previous, List<Integer> voterIds, boolean skipsDelay) {
         List<ServerSettings> known = known(voterIds);
         boolean complete = known.size() == voterIds.size();
         SharedSettings current = previous == null ? null : previous.settings();
-        if (known.isEmpty()) {
-            return current;
-        }
         SharedSettings wanted = known.stream()
                 .map(ServerSettings::wanted)
                 .reduce(SharedSettings::stricter)
-                .orElseThrow();
+                .orElseGet(() -> Objects.requireNonNullElse(
+                        current, SharedSettings.of(SharedSettings.LEVEL_OLDEST_SERVED, context.options.policy())));
         if (current != null && current.keeperExtensions() && keepsKeeperExtensions(known, voterIds.size())) {
             wanted = wanted.withLevel3Settings(wanted.journalBytes(), true);
         }
-        int level = previous == null ? SharedSettings.LEVEL_MIN : previous.featureLevel();
+        int level = Math.max(ViewRecord.levelOf(previous), SharedSettings.LEVEL_OLDEST_SERVED);
         if (complete && previous == null) {
-            level = wanted.featureLevel();
+            level = Math.max(level, wanted.featureLevel());
         } else if (complete && (skipsDelay || isActivationDue(known))) {
             level = Math.max(level, allowedByAll(wanted.featureLevel()));
-        }
-        if (level < SharedSettings.LEVEL_REPLICATED) {
-            return null;
         }
         return (complete || current == null ? wanted : wanted.stricter(current)).withFeatureLevel(level);
     }
 
     /** These settings, or stricter ones if that future member wanted them before it fell silent. */
-    public @Nullable SharedSettings heeding(MemberId member, @Nullable SharedSettings settings) {
+    public SharedSettings heeding(MemberId member, SharedSettings settings) {
         Peers.Peer peer = context.peers.of(member.serverId());
         ServerSettings silent =
                 peer != null && member.equals(peer.member) && !context.peers.hears(member) ? peer.settings : null;
-        if (settings == null || silent == null) {
+        if (silent == null) {
             return settings;
         }
         SharedSettings wanted = silent.wanted();
@@ -164,7 +159,7 @@ public final class SettingsExchange {
             if (settings != null) {
                 level = Math.min(level, settings.wanted().featureLevel());
             } else if (context.peers.hears(serverId)) {
-                return SharedSettings.LEVEL_MIN;
+                return SharedSettings.LEVEL_OLDEST_SERVED; // its settings have not arrived yet
             }
         }
         return level;

@@ -90,7 +90,7 @@ public final class Acceptor {
     }
 
     private void updateLeases() {
-        context.leases.followVote(record.previous(), mayVote(), !record.promised().equals(Ballot.NONE), record.accepted(),
+        context.leases.followVote(record.previous(), mayVote(), record.accepted(),
                 awaitsLeases == null ? null : awaitsLeases.value());
     }
 
@@ -178,7 +178,7 @@ public final class Acceptor {
         if (active != null && firstLivePromise == null) {
             firstLivePromise = ballot;
         }
-        if (AcceptorRules.mustStorePromise(record, ballot, active != null)) {
+        if (AcceptorRules.mustStorePromise(ballot, active != null)) {
             store(record.promise(ballot, report));
         } else {
             remember(record.promise(ballot, report));
@@ -231,8 +231,8 @@ public final class Acceptor {
     }
 
     /**
-     * A member that gives up its log for a copied state reports the mark that it had, but not before protocol version
-     * 4. A cut that is staged here stands in for that mark, because every proposed cut reaches some member's mark.
+     * A member that gives up its log for a copied state reports the mark that it had.
+     * A cut that is staged here stands in for that mark, because every proposed cut reaches some member's mark.
      */
     private OptionalLong formerMark(ViewRecord last) {
         boolean hadMark = lostBase && RestartReports.isSource(last, context.self, record.report()) && lostTail(record.report());

@@ -22,17 +22,16 @@ final class AcceptorRules {
 
     /** Rule 2: every ballot below this one is refused, because the disk has promised it or may have done so. */
     static Ballot lowestAllowed(AcceptorRecord record, MemberId self, boolean isLive) {
-        boolean mayHaveForgotten = !isLive
-                && ViewRecord.allowsQuickChange(record.previous())
-                && record.previous().memberOf(self) != null;
+        boolean mayHaveForgotten =
+                !isLive && record.previous() != null && record.previous().memberOf(self) != null;
         return mayHaveForgotten && record.promised().round() <= Ballot.FIRST_ROUND
                 ? Ballot.AFTER_FIRST_ROUND
                 : record.promised();
     }
 
     /** Rule 3: a promise is fsynced before it is sent, unless rule 2 makes a later process refuse its whole round. */
-    static boolean mustStorePromise(AcceptorRecord record, Ballot ballot, boolean isLive) {
-        return !isLive || ballot.round() != Ballot.FIRST_ROUND || !ViewRecord.allowsQuickChange(record.previous());
+    static boolean mustStorePromise(Ballot ballot, boolean isLive) {
+        return !isLive || ballot.round() != Ballot.FIRST_ROUND;
     }
 
     /**

@@ -39,7 +39,7 @@ public final class Election {
     /** Begins an attempt of this process, in a ballot above all it has seen. */
     public void coordinate(ViewRecord previous, ViewChoice choice) {
         // A member that has restarted refuses the first round, so that is skipped unless the live ones can decide by themselves.
-        long skipped = ViewRecord.allowsQuickChange(previous) && !choice.membersSuffice() ? Ballot.FIRST_ROUND : 0;
+        long skipped = previous != null && !choice.membersSuffice() ? Ballot.FIRST_ROUND : 0;
         roundMax = Math.max(Math.max(roundMax, skipped), acceptor.promised().round()) + 1;
         Ballot ballot = new Ballot(roundMax, context.self.serverId(), context.self.incarnation());
         context.out.note("is coordinating view " + acceptor.viewId() + " in " + ballot);

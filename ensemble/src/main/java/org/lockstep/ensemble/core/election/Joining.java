@@ -115,11 +115,10 @@ public final class Joining {
         return true;
     }
 
-    /** A cut gives up unsynced writes. Below feature level 5, a member has no way to keep writes that the logs have lost. */
+    /** A cut gives up unsynced writes. */
     private boolean mayOverwrite(ViewRecord value) {
         Lineage.History history = value.newHistory();
-        return history != null ? history.loss() == Lineage.Loss.UNSYNCED
-                : value.origin() != ViewRecord.Origin.RESTART || disk.livedBefore(value);
+        return history == null ? value.origin() == ViewRecord.Origin.SURVIVORS : history.loss() == Lineage.Loss.UNSYNCED;
     }
 
     private void stage(Message.Transfer transfer) {

@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.StandbyReason;
-import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.context.Context;
 import org.lockstep.ensemble.core.health.HealthRules;
 import org.lockstep.ensemble.core.health.Verdict;
@@ -35,9 +34,6 @@ final class LagWatch {
 
     /** Updates this member's report, and returns the ranks to demote besides those in {@code suspected}. */
     long check(long suspected) {
-        if (!ViewRecord.allowsStandby(view.record())) {
-            return 0;
-        }
         report.clear();
         long lagging = findLagging();
         StandbyReason wish = context.lagReports.ownWish();

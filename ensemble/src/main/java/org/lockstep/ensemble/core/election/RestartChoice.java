@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.MemberId;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
@@ -84,7 +83,7 @@ final class RestartChoice {
                         + " the members' logs, so a disk is outdated or has lost data");
             }
         }
-        if (!ahead.isEmpty() && ViewRecord.hasHistories(previous)) {
+        if (!ahead.isEmpty()) {
             return restore("the members' logs have lost writes");
         }
         Candidate source = reports.nearestSource(end);
@@ -111,11 +110,6 @@ final class RestartChoice {
     }
 
     private Outcome restore(String problem) {
-        SharedSettings settings = context.settings.next(previous, context.electorate.voterIds(), true);
-        if (settings == null || settings.featureLevel() < SharedSettings.LEVEL_HISTORIES) {
-            return waitForRecovery(problem + ", and an older release or a featureLevel below "
-                    + SharedSettings.LEVEL_HISTORIES + " keeps the servers from continuing by themselves");
-        }
         Base newest = NewestDisk.among(reports.candidates(), previous);
         if (newest == null || newest.viewId() > previous.viewId()) {
             return waitForRecovery(problem);
@@ -145,12 +139,11 @@ final class RestartChoice {
         return new Wait(problem + ". To continue with what is left, " + RECOVER + newestServer() + MANUAL);
     }
 
-    /** An older release does not report all that it has, and recover can salvage more of a damaged log. */
+    /** Of a damaged log, recover can salvage more than its disk reports. */
     private String newestServer() {
         Base newest = NewestDisk.among(reports.candidates(), previous);
         boolean isKnown = reports.candidates().stream()
-                .allMatch(voter -> voter.progress().extent() != null
-                        && (voter.report().holdsBase() || voter.extent().installedViewId() < previous.viewId()));
+                .allMatch(voter -> voter.report().holdsBase() || voter.extent().installedViewId() < previous.viewId());
         return newest != null && isKnown
                 ? "server " + newest.source().serverId()
                 : "the one whose --dry-run shows the highest zxid";

@@ -22,19 +22,9 @@ import org.lockstep.ensemble.core.ViewRecord;
 record RestartReports(ViewRecord last, List<Candidate> candidates) {
     /** A voter and what it has reported. */
     record Candidate(MemberId member, Report report, Progress progress) {
-        /** For a server of an older release, what its report shows. */
+        /** A live member's first promise has none, so its report stands in. */
         Extent extent() {
             return Objects.requireNonNullElse(progress.extent(), new Extent(report.viewId(), Position.START, false));
-        }
-
-        /**
-         * Its stable slots. Before protocol version 6, a voter reports only what it has followed. With a former mark
-         * that proves nothing, because it may be a staged cut, which can lie at an empty slot.
-         */
-        AppliedSlots stable(long lastViewId) {
-            boolean hasFollowed =
-                    progress.extent() == null && progress.formerMark().isEmpty();
-            return hasFollowed ? AppliedSlots.at(Position.of(lastViewId, progress.applied())) : extent().stable();
         }
 
         /** How far its copy of the log reaches. A standby acknowledges what it applies, so a cut must keep that. */
@@ -118,7 +108,7 @@ record RestartReports(ViewRecord last, List<Candidate> candidates) {
     /** The voters that hold stable slots of the last view that a log with this {@code end} lacks. */
     Stream<Candidate> aheadOf(Trim end) {
         return candidates.stream().filter(candidate -> {
-            AppliedSlots stable = candidate.stable(last.viewId());
+            AppliedSlots stable = candidate.extent().stable();
             return stable.viewId() == last.viewId() && !stable.isWithin(last.viewId(), end);
         });
     }

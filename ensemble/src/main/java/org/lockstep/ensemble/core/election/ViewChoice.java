@@ -227,16 +227,16 @@ public final class ViewChoice {
         List<Vote> live = allLive.stream().filter(vote -> voterIds.contains(vote.from().serverId())).toList();
         SharedSettings settings = context.settings.next(previous, voterIds);
         List<MemberId> candidates = candidates(voterIds, false);
-        List<Vote> survivors = survivors(live, candidates, candidates(voterIds, true), minView(voterIds, candidates, settings));
+        List<Vote> survivors = survivors(live, candidates, candidates(voterIds, true), minView(voterIds, candidates));
         List<MemberId> joiners = joiners(survivors, candidates);
-        if (survivors.size() + joiners.size() < minView(voterIds, joiners, settings)) {
+        if (survivors.size() + joiners.size() < minView(voterIds, joiners)) {
             joiners = joiners(survivors, candidates(voterIds, true));
         }
         List<MemberId> members = new ArrayList<>();
         previous.members().stream().filter(live(survivors)::contains).forEach(members::add);
         members.addAll(joiners);
-        if (members.size() < minView(voterIds, members, settings)) {
-            return waitForMembers(members, minView(voterIds, members, settings));
+        if (members.size() < minView(voterIds, members)) {
+            return waitForMembers(members, minView(voterIds, members));
         }
         MemberId source = members.contains(context.self) ? context.self : members.get(0);
         Base base = new Base(ViewRecord.Origin.SURVIVORS, source, previous.viewId(), trimOf(survivors), Lineage.Loss.NONE);
@@ -257,8 +257,8 @@ public final class ViewChoice {
     }
 
     /** The fewest members that a view needs if it gives the disks of {@code admitted} a vote. */
-    private int minView(List<Integer> voterIds, List<MemberId> admitted, SharedSettings settings) {
-        return context.electorate.minView(ViewRecord.countedIds(voters(previous.voters(), voterIds, admitted), settings).size());
+    private int minView(List<Integer> voterIds, List<MemberId> admitted) {
+        return context.electorate.minView(ViewRecord.countedIds(voters(previous.voters(), voterIds, admitted)).size());
     }
 
     private List<MemberId> candidates(List<Integer> voterIds, boolean needed) {
@@ -341,8 +341,8 @@ public final class ViewChoice {
         if (context.clones.isClone(context.self)) {
             return waitBecause("server " + context.self.serverId() + " " + context.clones.problem(context.self));
         }
-        if (members.size() < minView(voterIds, members, settings)) {
-            return waitForMembers(members, minView(voterIds, members, settings));
+        if (members.size() < minView(voterIds, members)) {
+            return waitForMembers(members, minView(voterIds, members));
         }
         return new Proposal(successor(base, true, members, voterIds, previous.roster(), settings), List.copyOf(joiners));
     }
@@ -354,10 +354,9 @@ public final class ViewChoice {
     private ViewRecord successor(Base base, boolean mayHaveRival, List<MemberId> members, List<Integer> voterIds, Roster roster,
             SharedSettings settings) {
         long viewId = previous.viewId() + 1;
-        boolean beginsHistory = mayHaveRival && settings != null && settings.featureLevel() >= SharedSettings.LEVEL_HISTORIES;
         return new ViewRecord(viewId, previous.ensembleId(), members, voters(previous.voters(), voterIds, members), base.origin(),
                 base.source(), base.trim(), roster, settings,
-                beginsHistory ? previous.lineage().with(base.begin(viewId, members, settings.featureLevel())) : previous.lineage());
+                mayHaveRival ? previous.lineage().with(base.begin(viewId, members, settings.featureLevel())) : previous.lineage());
     }
 
     /** Why {@link #choose} last returned null, for operators. */
@@ -398,7 +397,7 @@ public final class ViewChoice {
     ViewRecord without(ViewRecord value, List<MemberId> members, List<Vote> votes) {
         List<Integer> voterIds = value.voters().stream().map(Voter::serverId).toList();
         ViewRecord fewer = successor(Base.of(value), value.newHistory() != null, members, voterIds, value.roster(), value.settings());
-        boolean enough = members.size() >= minView(voterIds, members, value.settings());
+        boolean enough = members.size() >= minView(voterIds, members);
         return enough && isDecidable(fewer, votes) ? fewer : null;
     }
 }

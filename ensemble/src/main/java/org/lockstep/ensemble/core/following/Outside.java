@@ -12,6 +12,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -174,7 +175,7 @@ public final class Outside {
             follower.leaveFeeder();
             follower.stopFetching();
             nearAt = Long.MIN_VALUE / 2;
-        } else if (awaitsRestart.getAsBoolean()) {
+        } else if (awaitsRestart.getAsBoolean() || ViewRecord.isOutdated(decided)) {
             follower.leaveFeeder();
         } else {
             follower.tick(decided);
@@ -233,7 +234,7 @@ public final class Outside {
 
     /** A new disk gets its vote only by joining a view. Until then it could not replace a member. */
     private boolean mayStandBy(ViewRecord decided) {
-        return ViewRecord.allowsStandby(decided) && decided.listsDisk(context.self.serverId(), context.self.diskId());
+        return decided != null && decided.listsDisk(context.self.serverId(), context.self.diskId());
     }
 
     private void become(Role next, ViewRecord decided) {
@@ -283,28 +284,30 @@ public final class Outside {
 
     /** Why this process has the role {@code outside}, which is one of those that it chooses itself. */
     public String explain(Role outside, ViewRecord decided) {
-        if (outside instanceof Role.Waiting waiting) {
-            return switch (waiting.reason()) {
-                case STARTING -> Role.START_CAUSE;
-                case LOW_DISK -> "its disk is too full to store more writes" + (onlyFollows() ? ""
-                        : "; if it has to replace a member, all writes stop unless what it has missed fits on that disk");
-                case FIRST_VIEW -> firstView.reason();
-                case CLONED_DISK -> context.clones.isClone(context.self) ? "it " + context.clones.problem(context.self) : role.cause();
-                case NO_MAJORITY, CUT_OFF, OTHER_HISTORY, OTHER_HISTORY_SERVES -> new ReachableVoters(context, decided).explain();
-                case NO_VIEW -> context.obstacles.current().orElseGet(new ReachableVoters(context, decided)::explain);
-            };
+        if (ViewRecord.isOutdated(decided) && hasLiveMember(decided)) {
+            return "the other servers run at feature level " + decided.featureLevel() + ", which this release cannot join. "
+                    + SharedSettings.UPGRADE_ADVICE;
         }
-        if (outside instanceof Role.CatchingUp catchingUp) {
-            return explainCatchingUp(catchingUp);
-        }
-        if (outside instanceof Role.Standby standby) {
-            return standby.reason().description();
-        }
-        if (isObserver()) {
-            return "it is not a voter";
-        }
-        return onlyFollows() ? "it is not in the membership"
-                : "it is a voter, but the view cannot admit it until it and all members have heard each other for a while";
+        return switch (outside) {
+            case Role.Waiting waiting -> explainWaiting(waiting.reason(), decided);
+            case Role.CatchingUp catchingUp -> explainCatchingUp(catchingUp);
+            case Role.Standby standby -> standby.reason().description();
+            case Role.Observer _ -> "it is not a voter";
+            case Role.Guest _, Role.Member _, Role.Installing _, Role.Excluded _ -> onlyFollows() ? "it is not in the membership"
+                    : "it is a voter, but the view cannot admit it until it and all members have heard each other for a while";
+        };
+    }
+
+    private String explainWaiting(WaitReason reason, ViewRecord decided) {
+        return switch (reason) {
+            case STARTING -> Role.START_CAUSE;
+            case LOW_DISK -> "its disk is too full to store more writes" + (onlyFollows() ? ""
+                    : "; if it has to replace a member, all writes stop unless what it has missed fits on that disk");
+            case FIRST_VIEW -> firstView.reason();
+            case CLONED_DISK -> context.clones.isClone(context.self) ? "it " + context.clones.problem(context.self) : role.cause();
+            case NO_MAJORITY, CUT_OFF, OTHER_HISTORY, OTHER_HISTORY_SERVES -> new ReachableVoters(context, decided).explain();
+            case NO_VIEW -> context.obstacles.current().orElseGet(new ReachableVoters(context, decided)::explain);
+        };
     }
 
     private String explainCatchingUp(Role.CatchingUp catchingUp) {
@@ -339,7 +342,7 @@ public final class Outside {
         if (decided != null && !isNear) {
             links.lookWhileBehind(decided);
         }
-        if (onlyFollows() || context.clones.isClone(context.self) || decided == null || !isNear
+        if (onlyFollows() || context.clones.isClone(context.self) || decided == null || !isNear || ViewRecord.isOutdated(decided)
                 || context.lagReports.ownWish() == StandbyReason.STOPPING || context.lowDisk.stopsFollowing()) {
             return;
         }

@@ -15,6 +15,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.Role;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -353,7 +354,7 @@ final class Lifecycle {
 
     /** The next process must know which history its state has followed. */
     private void storeDecided() {
-        if (outside != null && !isInstalling() && context.histories.isBound() && ViewRecord.hasHistories(decided)) {
+        if (outside != null && !isInstalling() && context.histories.isBound() && decided != null) {
             election.storeDecided();
         }
     }
@@ -374,7 +375,7 @@ final class Lifecycle {
 
     /** A member that has lost its vote may have to change its role. */
     private boolean mayStandBy(ViewRecord view) {
-        return ViewRecord.allowsStandby(view) && view.memberOn(context.self.serverId()) == null
+        return view.memberOn(context.self.serverId()) == null
                 && view.listsDisk(context.self.serverId(), context.self.diskId());
     }
 
@@ -434,7 +435,9 @@ final class Lifecycle {
         boolean lives = context.self.equals(as);
         disk.installed(decided, as, lives ? Kept.ALL : keptOfPast(as));
         joining.viewInstalled();
-        if (lives) {
+        if (lives && ViewRecord.isOutdated(decided)) {
+            exclude("view " + decided.viewId() + " has feature level " + decided.featureLevel() + ". " + SharedSettings.UPGRADE_ADVICE);
+        } else if (lives) {
             beginView(installing);
         } else {
             role.become(installing.meanwhile(), outside.explain(installing.meanwhile(), decided), decided);
@@ -457,10 +460,6 @@ final class Lifecycle {
     private void beginView(Role.Installing installing) {
         boolean fromDisk = active == null;
         if (fromDisk) {
-            if (installing.servesClients() && !ViewRecord.allowsStandby(decided)) {
-                // At feature level 1 the members may order again what this process has forwarded, so its clients must go.
-                role.become(new Role.Installing(installing.recordNumber(), new Role.CatchingUp(false)), role.cause(), decided);
-            }
             outside.end();
             stream = outside.stream();
             probation.admitted();
@@ -483,8 +482,6 @@ final class Lifecycle {
         stall.watch(active, inView.monitor());
         feeder.viewBegan(active, !fromDisk);
         active.begin();
-        if (ViewRecord.allowsStandby(decided)) {
-            inView.greetOthers(); // a new standby needs a feeder
-        }
+        inView.greetOthers(); // a new standby needs a feeder
     }
 }

@@ -48,7 +48,7 @@ class InheritedLeaseTest {
     private boolean isBoundAfter(Message.Lease message, long holdersViewId) {
         ViewRecord decided = view(2, SERVERS);
         context.leases.advance(context.now);
-        context.leases.followVote(decided, true, false, null, null);
+        context.leases.followVote(decided, true, null, null);
         context.peers.heard(HOLDER);
         context.peers.livesIn(HOLDER.serverId(), holdersViewId, false);
 

@@ -131,18 +131,6 @@ class LeasesTest {
         assertTrue(member.mayRead(bench.nowNanos()), "the read waits for the renewal");
     }
 
-    /** An older release would grant it even after the voters have changed. */
-    @Test
-    void belowFeatureLevel4AMemberAsksForNoLeaseAfterItsPromise() {
-        bench.lost = message -> message instanceof Message.Accepted;
-        bench.silence(2);
-        while (!bench.members.get(0).status().isChangingView()) {
-            bench.run(10);
-        }
-        bench.run(100);
-        assertFalse(mayRead(0) || mayRead(1));
-    }
-
     @Test
     void aServerAloneReadsAlways() {
         Bench alone = new Bench(1);

@@ -223,7 +223,7 @@ class EnsembleMemberTest {
         bench.run(9000);
 
         assertGoesOnWithout(bench, slow);
-        assertTrue(bench.isExcluded(slow));
+        assertFalse(bench.members.get(slow).status().role().isInView());
     }
 
     @ParameterizedTest
@@ -242,13 +242,11 @@ class EnsembleMemberTest {
         bench.silence(0);
         bench.run(3000);
         assertGoesOnWithout(bench, 0);
-        assertFalse(bench.isExcluded(0));
+        assertTrue(bench.members.get(0).status().role().isInView());
         bench.wake(0);
         bench.run(500);
 
-        assertTrue(bench.isExcluded(0));
-        assertFalse(bench.members.get(0).mayTakeMore());
-        assertThrows(IllegalStateException.class, () -> bench.members.get(0).submit(new byte[1]));
+        assertTrue(bench.roles().stream().anyMatch(Role.Standby.class::isInstance));
     }
 
     @Test

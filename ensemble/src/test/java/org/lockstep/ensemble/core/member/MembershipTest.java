@@ -147,20 +147,6 @@ class MembershipTest {
     }
 
     @Test
-    void atLevelOneAChangeWaitsForASlowCopy() {
-        Bench bench = new Bench(THREE, 4);
-        bench.lost = Message.Feed.class::isInstance;
-        started(bench, 1);
-        adopt(bench, 1, 2, 3, 4);
-        bench.run(20_000);
-        assertEquals(3, view(bench).voters().size());
-
-        bench.lost = message -> false;
-        bench.run(SETTLE_MILLIS);
-        assertView(bench, List.of(1, 2, 3, 4), 3);
-    }
-
-    @Test
     void aCloneStaysOutUntilItsDiskIsReplaced() {
         Bench bench = started(new Bench(THREE, 4), 2);
         bench.cloneDisk(3, 0);

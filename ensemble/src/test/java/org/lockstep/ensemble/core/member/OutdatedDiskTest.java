@@ -39,9 +39,8 @@ class OutdatedDiskTest {
         }
     }
 
-    /** The bench runs feature level 1, at which the servers cannot continue from the standby by themselves. */
     @Test
-    void ifNoMemberHasTheWriteTheOperatorAcceptsTheLossByStoppingTheStandby() {
+    void ifNoMemberHasTheWriteTheEnsembleContinuesFromTheStandby() {
         Bench bench = viewOfTwo(FsyncPolicy.DURABLE);
         List<Runnable> restores = List.of(bench.backUp(0, Kept.FLUSHED), bench.backUp(1, Kept.FLUSHED));
         write(bench);
@@ -49,11 +48,9 @@ class OutdatedDiskTest {
         restores.forEach(Runnable::run);
         bench.restart(1);
         restart(bench, 0);
-        assertWaiting(bench);
 
-        bench.silence(2);
-        bench.run(BEYOND_RESTART_GRACE_MILLIS);
-        assertNotNull(bench.members.get(0).status().view());
+        assertTrue(bench.members.get(0).status().view().isRestore());
+        assertEquals(3, bench.members.get(0).status().view().source().serverId());
     }
 
     @Test

@@ -42,8 +42,8 @@ public enum PlantedBug {
     OLD_VOTERS_NOT_ASKED(edit("election/Proposer", "count(previous) >= previous.majority()", "true")),
     /** Messages from servers outside the roster are dropped. */
     GUESTS_IGNORED(edit("member/EnsembleMember", "!context.peers.addGuest(from.serverId())", "true")),
-    /** In the simulated server: it stays at feature level 1, where a voter that has never caught up raises the majority. */
-    ABSENT_VOTER_COUNTED,
+    /** A voter that has never caught up raises the majority. */
+    ABSENT_VOTER_COUNTED(edit("ViewRecord", ".filter(Voter::hasDisk)", "")),
     CLONES_ADMITTED(
             edit("context/Clones", "takesPrecedence(other, process)", "false"),
             edit("context/Clones", "int originalOf(MemberId process) {",
@@ -169,8 +169,8 @@ public enum PlantedBug {
             edit("election/Joining", "|| mayOverwrite(value)", "|| true")),
     /** A restart that is being staged goes ahead, although a late promise proves the members' disks outdated. */
     LATE_PROMISE_IGNORED(edit("election/ViewChoice", "|| previous == null) {", "|| true) {")),
-    /** Without histories, a standby joins a restart that lacks what it has applied. */
-    STANDBY_JOINS_SHORTER_RESTART(edit("election/Joining", "|| disk.livedBefore(value);", "|| true;")),
+    /** A standby joins a restart that lacks what it has applied. */
+    STANDBY_JOINS_SHORTER_RESTART(edit("election/Joining", "history.loss() == Lineage.Loss.UNSYNCED;", "true;")),
     /** A restart goes ahead at once if a log was closed in an orderly stop, although that log may be an old copy. */
     CLOSED_LOG_ENDS_GRACE(edit("election/RestartChoice", "if (awaitsDisks)", """
             if (awaitsDisks && reports.candidates().stream().noneMatch(voter ->

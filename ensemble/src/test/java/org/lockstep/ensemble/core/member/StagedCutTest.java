@@ -16,6 +16,7 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Order;
 import org.lockstep.ensemble.core.Recovered;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.ViewRecord.Origin;
@@ -29,8 +30,9 @@ class StagedCutTest {
     private static final MemberId FROZEN = server(2);
     private static final MemberId SOURCE = server(3);
     private static final List<Voter> VOTERS = List.of(voter(JOINER), voter(FROZEN), voter(SOURCE));
-    private static final ViewRecord LAST =
-            new ViewRecord(2, ENSEMBLE, List.of(FROZEN, SOURCE), VOTERS, Origin.SURVIVORS, FROZEN, Trim.nothing(3));
+    private static final SharedSettings SETTINGS = SharedSettings.of(SharedSettings.LEVEL_MAX, FsyncPolicy.NO_SYNC);
+    private static final ViewRecord LAST = new ViewRecord(
+            2, ENSEMBLE, List.of(FROZEN, SOURCE), VOTERS, Origin.SURVIVORS, FROZEN, Trim.nothing(3), null, SETTINGS);
 
     /** It still asks to join, because the member that returns may decide another view and need it. */
     @ParameterizedTest
@@ -42,7 +44,8 @@ class StagedCutTest {
         EnsembleMember joiner = new EnsembleMember(JOINER, options, found);
         joiner.tick(0);
         Trim trim = Trim.upTo(Order.of(7, 1), 2);
-        ViewRecord next = new ViewRecord(3, ENSEMBLE, List.of(SOURCE, JOINER), VOTERS, origin, SOURCE, trim);
+        ViewRecord next =
+                new ViewRecord(3, ENSEMBLE, List.of(SOURCE, JOINER), VOTERS, origin, SOURCE, trim, null, SETTINGS);
         joiner.message(SOURCE, new Message.Transfer(new Ballot(1, 3, 1), 1, next, null));
 
         for (int millis = 10; millis < 500; millis += 10) {

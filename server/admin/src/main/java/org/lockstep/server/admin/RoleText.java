@@ -29,7 +29,7 @@ public final class RoleText {
         return text.isEmpty() ? "" : prefix + ClientText.inOneLine(text) + "\n";
     }
 
-    /** The role in a response to {@code srvr}. Empty for ZooKeeper, older releases and a healthy standalone server. */
+    /** The role in a response to {@code srvr}. Empty for ZooKeeper and a healthy standalone server. */
     public static Optional<RoleReport> parse(String srvr) {
         String role = field(srvr, ROLE);
         String mode = field(srvr, "Mode: ");

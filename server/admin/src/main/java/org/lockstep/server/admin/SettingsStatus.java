@@ -41,7 +41,6 @@ public record SettingsStatus(
             int maxUnsyncedMillis,
             boolean keeperExtensionsBlocked) {
         Map<String, String> values = inForce.asConfig();
-        String where = inForce.featureLevel() < SharedSettings.LEVEL_REPLICATED ? "in use here" : "in force";
         List<String> differences = new ArrayList<>();
         List<Integer> levelLimitedBy = new ArrayList<>();
         for (int serverId : serverIds) {
@@ -60,7 +59,7 @@ public record SettingsStatus(
                         if (!value.equals(current)) {
                             differences.add(
                                     "server " + serverId + " has " + (value.isEmpty() ? "no " + key : key + "=" + value)
-                                            + ", but " + (current.isEmpty() ? "none" : current) + " is " + where);
+                                            + ", but " + (current.isEmpty() ? "none" : current) + " is in force");
                         }
                     });
         }
@@ -78,10 +77,6 @@ public record SettingsStatus(
     public String remedy() {
         if (keeperExtensionsBlocked && differences.size() == 1) {
             return "The extensions stay off as long as that znode exists";
-        }
-        if (inForce.featureLevel() < SharedSettings.LEVEL_REPLICATED) {
-            return "At feature level 1 each server uses the values it started with, and a mixture can lose writes."
-                    + " Make them equal and restart, or set featureLevel=2 and reload";
         }
         return "The stricter value stays in force until all voters are running with the other one";
     }

@@ -72,7 +72,7 @@ final class EventsPage {
         return data;
     }
 
-    /** It is down if this server has seen it go, and does not hear it. Otherwise it may be an older release. */
+    /** It is down if this server has seen it go, and does not hear it. */
     private Map<String, Object> missingServer(int serverId) {
         Map<String, Object> server = new LinkedHashMap<>(Map.of("id", serverId));
         boolean isSilent = Boolean.FALSE.equals(facts.ask(self -> self.hears(serverId)));

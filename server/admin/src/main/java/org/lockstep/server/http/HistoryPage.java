@@ -1,8 +1,6 @@
 package org.lockstep.server.http;
 
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.server.admin.Facts;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.history.History;
@@ -30,18 +28,12 @@ final class HistoryPage {
         if (history != null) {
             return Answer.json(200, history.toMap());
         }
-        String reason = facts.ask(HistoryPage::whyJournalIsOff);
-        return reason == null ? Answer.error(503, CommandPages.NOT_SERVING) : Answer.error(409, reason);
+        return Boolean.TRUE.equals(facts.ask(HistoryPage::isJournalOff))
+                ? Answer.error(409, "the event journal is off; set eventJournalBytes above 0 on every voter and reload")
+                : Answer.error(503, CommandPages.NOT_SERVING);
     }
 
-    private static @Nullable String whyJournalIsOff(ServerFacts server) {
-        if (!server.isServing() || server.journal().isEnabled()) {
-            return null;
-        }
-        int level = server.settings().inForce().featureLevel();
-        return level < SharedSettings.LEVEL_TABLES
-                ? "the history needs feature level " + SharedSettings.LEVEL_TABLES + ", but level " + level
-                        + " is in force; see docs/reference/releases.md"
-                : "the event journal is off; set eventJournalBytes above 0 on every voter and reload";
+    private static boolean isJournalOff(ServerFacts server) {
+        return server.isServing() && !server.journal().isEnabled();
     }
 }

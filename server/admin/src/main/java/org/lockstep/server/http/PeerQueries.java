@@ -27,7 +27,7 @@ import org.lockstep.server.config.EnsembleServer;
 
 /**
  * Asks all servers one question over the peer port, which needs no majority. Questions and answers are JSON objects in
- * notes: a type, the question's number, and for an answer the index and count of its parts. Older releases ignore both.
+ * notes: a type, the question's number, and for an answer the index and count of its parts.
  */
 @NullMarked
 final class PeerQueries {

@@ -20,12 +20,20 @@ public record FeatureLevelConfig(int highest, boolean automatic, int delayMillis
         if (value == null || value.equalsIgnoreCase(AUTO)) {
             return AUTO;
         }
+        if (value.matches("[1-9]") && Integer.parseInt(value) < SharedSettings.LEVEL_OLDEST_SERVED) {
+            throw source.bad(
+                    Setting.FEATURE_LEVEL.key,
+                    value,
+                    "is below level " + SharedSettings.LEVEL_OLDEST_SERVED + ", the lowest that this release serves",
+                    "remove it. " + SharedSettings.UPGRADE_ADVICE);
+        }
         if (!value.matches("[1-9]") || Integer.parseInt(value) > SharedSettings.LEVEL_MAX) {
             throw source.bad(
                     Setting.FEATURE_LEVEL.key,
                     value,
                     "is not a feature level of this release",
-                    "choose auto, or a number from 1 to " + SharedSettings.LEVEL_MAX);
+                    "choose auto, or a number from " + SharedSettings.LEVEL_OLDEST_SERVED + " to "
+                            + SharedSettings.LEVEL_MAX);
         }
         return value;
     }

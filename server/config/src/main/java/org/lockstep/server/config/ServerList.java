@@ -6,13 +6,10 @@ import java.util.List;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.lockstep.server.config.EnsembleServer.Address;
 
 /** The servers of an ensemble as text, and what a client's reconfig makes of them, by ZooKeeper's rules. */
 public final class ServerList {
     private static final String VERSION = "version";
-    private static final int LEVEL_ONE_ID_MAX = 254;
 
     private ServerList() {}
 
@@ -110,26 +107,6 @@ public final class ServerList {
         Properties one = new Properties();
         one.setProperty(parts[0].trim(), parts[1]);
         return ServerLines.parse(new ConfigSource("the server list", one, new Properties()), parts[0].trim(), parts[1].trim());
-    }
-
-    /**
-     * Refuses a change that a server of an earlier release could not parse, because it would stop at that log entry. No such server
-     * can be running if it could not parse the current list either.
-     */
-    public static void requireFeatureLevelOne(List<EnsembleServer> now, List<EnsembleServer> next) throws ConfigException {
-        for (EnsembleServer server : next) {
-            if (!suitsFeatureLevelOne(server) && now.stream().allMatch(ServerList::suitsFeatureLevelOne)) {
-                throw new ConfigException(server.line() + " needs feature level 2, because earlier releases do not accept its id or"
-                    + " address; upgrade all servers and set featureLevel=2");
-            }
-        }
-    }
-
-    private static boolean suitsFeatureLevelOne(EnsembleServer server) {
-        Stream<String> hosts = Stream.concat(server.addresses().stream().map(Address::host), Stream.of(server.clientHost(), server.secureHost()));
-        return server.id() <= LEVEL_ONE_ID_MAX && server.clientPort() != 0
-            && server.addresses().stream().allMatch(address -> address.electionPort() > 0)
-            && hosts.allMatch(host -> host == null || host.matches("[^:]+|[0-9A-Fa-f:.%]+"));
     }
 
     /** A server's own line may say where it listens instead of where the others find it. */

@@ -42,16 +42,4 @@ class ServerIdsTest {
                 .collect(Collectors.joining());
         assertRefused("the maximum is 255", () -> ServerList.read(SMALL + observers));
     }
-
-    @Test
-    void earlierReleasesAreNotSentAListThatTheyCannotParse() throws ConfigException {
-        List<EnsembleServer> small = ServerList.read(SMALL);
-        ServerList.requireFeatureLevelOne(small, ServerList.read(SMALL + ",server.254=[fe80::1%2]:1:2;3"));
-        for (String line :
-                List.of("server.255=c:1:2", "server.3=c:1:0", "server.3=c:1:2;0", "server.3=[fe80::1%wlan0]:1:2")) {
-            List<EnsembleServer> next = ServerList.read(SMALL + "," + line);
-            assertRefused("needs feature level 2", () -> ServerList.requireFeatureLevelOne(small, next));
-            ServerList.requireFeatureLevelOne(next, ServerList.change(next, "server.9999=d:1:2;3", null, null, 1));
-        }
-    }
 }

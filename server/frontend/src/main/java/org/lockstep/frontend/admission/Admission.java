@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.config.FrontendOptions;
 import org.lockstep.frontend.connection.BackgroundTasks;
 import org.lockstep.frontend.connection.Connection;
@@ -30,7 +29,6 @@ public final class Admission {
     private final Supplier<DiskLevel> diskLevel;
     private final Consumer<Request> auditRefusal;
     private final StateMachine state;
-    private final long oneStepBytesMax;
     private final RequestLimits limits;
     private final LargeRequests largeRequests;
     private final RequestThrottle throttle;
@@ -52,7 +50,6 @@ public final class Admission {
         this.diskLevel = diskLevel;
         this.auditRefusal = auditRefusal;
         this.state = order.state();
-        this.oneStepBytesMax = options.limits().oneStepBytesMax();
         this.limits = state.requestLimits(
                 options.limits().maxAclEntries(), options.limits().keptPaths());
         this.largeRequests = new LargeRequests(options.throttles());
@@ -91,8 +88,6 @@ public final class Admission {
                     request, ErrorCode.THROTTLED_OP, Refusal.THROTTLED, "it waited longer than throttled_op_wait_time");
         }
         limits.setDiskLevel(diskLevel.get(), clock.nanos());
-        boolean endsInSteps = state.featureLevel() >= SharedSettings.LEVEL_SESSION_STEPS;
-        limits.setOneStepBytesMax(endsInSteps ? Long.MAX_VALUE : oneStepBytesMax);
         int error = limits.check(
                 request.opcode(),
                 connection.sessionId(),

@@ -46,14 +46,6 @@ public record ClientLimits(int maxIdentities, int maxAclEntries, HeapShare watch
                 new HeapShare(ephemeralBytes / 4 * 3, ephemeralBytes, sharedBytes, sharedBytes - watchBytes));
     }
 
-    /**
-     * The limit for one session below feature level 6. Its ephemerals are then deleted in one step, which takes several times their
-     * memory, so it gets less unless {@code ephemeralBytes} is set.
-     */
-    public long oneStepBytesMax() {
-        return keptPaths.ofAllBytesMax() == DEFAULT_BYTES ? DEFAULT_BYTES / 4 : keptPaths.ofOneBytesMax();
-    }
-
     /** What the identities of a connection may take together. */
     public int identityBytesMax() {
         return maxIdentities * IDENTITY_BYTES;

@@ -17,15 +17,6 @@ class ClientLimitsTest {
     }
 
     @Test
-    void belowFeatureLevelSixOnlyTheDefaultGivesASessionLessThanThreeQuarters() {
-        long usual = ClientLimits.DEFAULTS.keptPaths().ofAllBytesMax();
-        assertEquals(usual / 4, ClientLimits.DEFAULTS.oneStepBytesMax());
-        assertEquals(
-                sessionLimit(usual + 1),
-                ClientLimits.of(64, 1000, usual, usual + 1).oneStepBytesMax());
-    }
-
-    @Test
     void aSessionGetsThreeQuartersOfASmallerValue() {
         assertEquals(3 << 20, sessionLimit(4 << 20));
     }

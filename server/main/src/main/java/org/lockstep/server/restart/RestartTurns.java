@@ -7,7 +7,6 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Role;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.StandbyReason;
 import org.lockstep.replica.Replica;
 import org.lockstep.replica.view.RoleReport;
@@ -136,11 +135,6 @@ public final class RestartTurns {
         if (replica.status().role() instanceof Role.Guest && !ensemble.isListed()) {
             // A removed server would never return the grant.
             return RestartAnswer.granted("This server is not in the membership, so it needs no turn.");
-        }
-        int level = replica.state().featureLevel();
-        if (level < SharedSettings.LEVEL_TABLES) {
-            return RestartAnswer.refused("--when-safe needs feature level 3, and the ensemble is at level " + level
-                    + ". Restart one server at a time without it; see docs/tasks/upgrading.md.");
         }
         if (replica.state().isFollower()) {
             return RestartAnswer.refused(

@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.ensemble.core.PeerAddress;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.server.ExitCode;
 import org.lockstep.server.StartException;
 import org.lockstep.server.config.EnsembleConfig;
@@ -210,8 +209,7 @@ final class LegacyTalk implements AutoCloseable {
         for (String id : parts[2].isEmpty() ? new String[0] : parts[2].split(",")) {
             toldReady.add(Integer.parseInt(id));
         }
-        // Earlier releases send no level.
-        featureLevel = Math.min(featureLevel, parts.length > 3 ? Integer.parseInt(parts[3]) : SharedSettings.LEVEL_MIN);
+        featureLevel = Math.min(featureLevel, Integer.parseInt(parts[3]));
         if (ready.contains(self)) {
             if (toldReady.contains(from) && !told.equals(new Legacies(known))) {
                 dispute = "server " + from + " has recorded a different takeover of ZooKeeper's data (" + told

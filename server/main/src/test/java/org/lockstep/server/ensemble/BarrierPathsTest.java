@@ -112,23 +112,6 @@ class BarrierPathsTest {
         assertEquals(List.of("/before", "/locks/last"), existing(2, "/before", "/locks/last", "/after"));
     }
 
-    /** At feature level 1, a member without the setting behaves like one of an older release. */
-    @Test
-    @Tag("slow")
-    void atFeatureLevelOneTheReplyWaitsForTheBackgroundFsyncOfOtherMembers() throws Exception {
-        configure("no-sync", 3).with("featureLevel", "1").with("maxUnsyncedMillis", "300");
-        ensemble.with(1, "barrierPaths", "/locks").form();
-        try (TestClient client = ensemble.client(1)) {
-            client.create("/locks", "");
-            for (int i = 0; i < 3; i++) {
-                client.create("/locks/" + i, "");
-                for (int id = 1; id <= 3; id++) {
-                    assertTrue(DiskSnapshot.of(ensemble.dataDir(id)).hasFsynced("/locks/" + i), "server " + id);
-                }
-            }
-        }
-    }
-
     private EmbeddedEnsemble configure(String policy, int size) {
         ensemble = new EmbeddedEnsemble(dir, policy, size);
         return ensemble.with("maxUnsyncedMillis", "60000").with("checkpointMillis", "3600000");

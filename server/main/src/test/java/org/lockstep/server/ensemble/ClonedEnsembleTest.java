@@ -75,19 +75,6 @@ class ClonedEnsembleTest {
         assertServesByItself();
     }
 
-    /** Feature level 1 adopts no list, so the original's stays in the state. */
-    @Test
-    void aReconfigOfTheCloneStartsFromItsOwnList() throws Exception {
-        original.with("featureLevel", "1");
-        runOriginal();
-        clone.with("featureLevel", "1").form();
-        assertServesByItself();
-
-        clone.form();
-        clone.reconfig(1, clone.line(2, "participant"), null);
-        assertServesByItself();
-    }
-
     @Test
     void aCopyWithoutServerLinesIsToldToRecover() throws Exception {
         runOriginal();

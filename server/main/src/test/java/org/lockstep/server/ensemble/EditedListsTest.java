@@ -237,22 +237,6 @@ class EditedListsTest {
         }
     }
 
-    @Tag("release")
-    @Test
-    void aListWaitsForFeatureLevelTwo() throws Exception {
-        ensemble.with("featureLevel", "1").listing(1).start(1);
-        write(1, "/kept");
-        ensemble.listing(2, 1, 2).start(2);
-        ensemble.listing(1, 1, 2).restart(1);
-        ensemble.await("the reason is logged", () -> log.has("is not adopted: that needs feature level 2"));
-        assertEquals(List.of(1), ensemble.server(1).memberIds());
-
-        ensemble.with("featureLevel", "2").reload(2);
-        ensemble.reload(1);
-        awaitMembership(1, 2);
-        assertEquals("/kept", read(2, "/kept"));
-    }
-
     @Test
     void theDynamicFileFollowsAReconfig() throws Exception {
         ensemble.with("reconfigEnabled", "true").with("skipACL", "yes").with("standaloneEnabled", "false");

@@ -89,18 +89,4 @@ class LargeServerIdsTest {
     private static int create(TestClient client, int opcode, JuteWriter body) throws Exception {
         return client.call(opcode, body).err();
     }
-
-    @Test
-    void aLargeIdCannotJoinWhileEarlierReleasesMay() throws Exception {
-        try (EmbeddedEnsemble ensemble = ensemble().with("featureLevel", "1")) {
-            start(ensemble, 1, 2);
-            try (TestClient client = ensemble.client(1)) {
-                JuteWriter body = new JuteWriter().writeString(ensemble.line(1001, "observer"));
-                body.writeString(null).writeString(null).writeLong(-1);
-                assertEquals(
-                        ErrorCode.BAD_ARGUMENTS,
-                        client.call(OpCode.RECONFIG, body).err());
-            }
-        }
-    }
 }

@@ -114,19 +114,15 @@ class ReplicatedSettingsTest {
     @Tag("release")
     @Test
     void aFeatureLevelIsActivatedOnlyWhenAllServersAllowIt() throws Exception {
-        try (LogLines log = new LogLines();
-                EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4)) {
-            ensemble.with(3, "featureLevel", "1")
-                    .with(1, "featureLevel", "2")
-                    .with(4, "featureLevel", "2")
+        try (               EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4)) {
+            ensemble.with(3, "featureLevel", "7")
+                    .with(1, "featureLevel", "8")
+                    .with(4, "featureLevel", "8")
                     .form();
-            ensemble.with(2, "fsyncPolicy", "no-sync").reload(2);
-            ensemble.await("the operator is told", () -> log.has("At feature level 1 each server uses"));
-            awaitMetric(ensemble, "feature_level", 1, ALL);
-            awaitMetric(ensemble, "fsync_policy", 0, ALL);
-            assertFalse(Files.exists(ensemble.dataDir(1).resolve("lockstep-4")));
+            awaitMetric(ensemble, "feature_level", 7, ALL);
+            assertFalse(Files.exists(ensemble.dataDir(1).resolve("lockstep-10")));
 
-            awaitLimit(ensemble, "1 of 8 (limited by the release or featureLevel of server 3)");
+            awaitLimit(ensemble, "7 of 9 (limited by the release or featureLevel of server 3)");
             awaitObserversSettings(ensemble);
 
             ensemble.with(1, "featureLevel", null)
@@ -135,18 +131,16 @@ class ReplicatedSettingsTest {
             for (int id : ALL) {
                 ensemble.reload(id);
             }
-            awaitMetric(ensemble, "feature_level", 2, ALL);
+            awaitMetric(ensemble, "feature_level", 8, ALL);
             assertEquals(0, create(ensemble, 2, "/a"));
             awaitEqualStates(ensemble);
-            assertTrue(Files.exists(ensemble.dataDir(1).resolve("lockstep-4")));
-            awaitLimit(ensemble, "2 of 8 (limited by the release or featureLevel of server 4)");
-            assertFalse(Files.exists(ensemble.dataDir(1).resolve("lockstep-10")));
+            assertTrue(Files.exists(ensemble.dataDir(1).resolve("lockstep-10")));
+            awaitLimit(ensemble, "8 of 9 (limited by the release or featureLevel of server 4)");
+            assertFalse(Files.exists(ensemble.dataDir(1).resolve("lockstep-11")));
 
             ensemble.with(4, "featureLevel", null).reload(4);
-            awaitMetric(ensemble, "feature_level", 8, 1, 2, 3, 4);
+            awaitMetric(ensemble, "feature_level", 9, 1, 2, 3, 4);
             for (int id = 1; id <= 4; id++) {
-                Path lmdb = ensemble.dataDir(id).resolve("lockstep-3/state.mdb");
-                ensemble.await("the state is migrated", () -> Files.notExists(lmdb));
                 assertTrue(ensemble.has(id, "/a"));
             }
             assertFalse(ensemble.word(1, "srvr").contains("Feature level"));

@@ -21,8 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.backup.ContinuousBackup;
 import org.lockstep.backup.SnapshotBackup;
 import org.lockstep.backup.SnapshotSource;
@@ -56,17 +54,16 @@ class BackupHistoryTest implements Facts {
         ensemble.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {4, 5})
-    void anotherViewWithTheSameIdEndsTheBackup(int featureLevel) throws Exception {
-        startWithCopy(featureLevel);
+    @Test
+    void anotherViewWithTheSameIdEndsTheBackup() throws Exception {
+        startWithCopy();
         fetchOnceAfter(this::restoreCopy);
         assertTrue(logged("another history") && logged(GAP), messages::toString);
     }
 
     @Test
     void aRestoredServerInAnEarlierViewEndsTheBackup() throws Exception {
-        startWithCopy(5);
+        startWithCopy();
         restart();
         fetchOnceAfter(this::restoreCopy);
         assertTrue(logged("another history") && logged(GAP), messages::toString);
@@ -74,7 +71,7 @@ class BackupHistoryTest implements Facts {
 
     @Test
     void aBackupOutlastsAStateWhoseNameIsTaken() throws Exception {
-        startWithCopy(5);
+        startWithCopy();
         Path backups = directory.resolve("backups");
         Executable restore = () -> {
             restoreCopy();
@@ -93,7 +90,7 @@ class BackupHistoryTest implements Facts {
 
     @Test
     void aViewThatBeginsAfterTheCheckIsNotRead() throws Exception {
-        startWithCopy(5);
+        startWithCopy();
         fetchOnceAfter(() -> {
             staleAccess = lastAccess;
             restoreCopy();
@@ -103,7 +100,7 @@ class BackupHistoryTest implements Facts {
 
     @Test
     void aMemberThatHasMissedANewHistoryCausesNoGap() throws Exception {
-        startWithCopy(5);
+        startWithCopy();
         fetchOnceAfter(() -> {});
         BackupAccess beforeRestart = lastAccess;
         restart();
@@ -114,7 +111,7 @@ class BackupHistoryTest implements Facts {
 
     @Test
     void aSnapshotDoesNotReplaceThatOfAnotherHistory() throws Exception {
-        startWithCopy(5);
+        startWithCopy();
         SnapshotCheck lost = saveSnapshot();
         assertEquals(lost, saveSnapshot());
         restoreCopy();
@@ -134,10 +131,9 @@ class BackupHistoryTest implements Facts {
         }
     }
 
-    private void startWithCopy(int featureLevel) throws Exception {
+    private void startWithCopy() throws Exception {
         ensemble = new EmbeddedEnsemble(directory, "no-sync", 1)
                 .listing(1)
-                .with("featureLevel", "" + featureLevel)
                 .with("checkpointMillis", "600000")
                 .with("admin.snapshot.ignoreAcls", "true");
         source = new SnapshotSource(EmbeddedAdmin.open(this), null, Duration.ofSeconds(120));

@@ -61,10 +61,6 @@ final class AnnouncedLists {
         return last.list();
     }
 
-    static Optional<ConfiguredList> listIn(int serverId, ServerSettings settings) {
-        return Optional.ofNullable(settings.details().get(KEY)).flatMap(text -> parse(serverId, text));
-    }
-
     private static Optional<ConfiguredList> parse(int serverId, String text) {
         try {
             return Optional.of(ConfiguredList.parse(text));

@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
 import org.lockstep.ensemble.core.context.Obstacles;
@@ -242,17 +241,8 @@ public final class MembershipKeeper {
                             + " current servers and itself in its configuration, and try again. A voter with a full disk"
                             + " does not count",
                     TimeUnit.NANOSECONDS.toSeconds(ABSENT_NANOS_MAX));
-            submit(new MembershipChange(ErrorCode.OK, now.version(), now.text(), now.inForce(), reconfigKind(replica)));
+            submit(new MembershipChange(ErrorCode.OK, now.version(), now.text(), now.inForce(), Kind.RECONFIG));
         }
-    }
-
-    /** How a reconfig or a rollback is ordered at the ensemble's feature level. */
-    static Kind reconfigKind(Replica replica) {
-        return isReplicating(replica) ? Kind.RECONFIG : Kind.PUBLISHED_AT_ONCE;
-    }
-
-    private static boolean isReplicating(Replica replica) {
-        return replica.configuration().inForce().featureLevel() >= SharedSettings.LEVEL_REPLICATED;
     }
 
     private boolean hearsVoters(Membership pending) {
@@ -295,15 +285,14 @@ public final class MembershipKeeper {
         Map<Integer, ConfiguredList> lists = announced.collect(voterIds);
         ConfiguredList published = published(now);
         ListSurvey survey = survey(now, decided, lists);
-        boolean replicating = isReplicating(replica);
         pendingList = survey.pending()
                 .filter(list -> published == null || !list.matches(published))
                 .map(list -> describe(survey.judge(list), voterIds))
                 .orElse("");
         if (now.publishedVersion() > 0) {
-            reporter.inForce(current, moved || replicating && survey.isEdited(configured.myId()));
+            reporter.inForce(current, moved || survey.isEdited(configured.myId()));
         }
-        if (replicating && rank == 0 && !survey.history().equals(history)) {
+        if (rank == 0 && !survey.history().equals(history)) {
             // The initial list is chosen once, so it waits for every member's.
             if (history.initial() != null
                     || now.version() > 0
@@ -352,9 +341,6 @@ public final class MembershipKeeper {
 
     private @Nullable String obstacle(Verdict verdict, List<Integer> voterIds) {
         List<Integer> next = own.voterIds();
-        if (!isReplicating(replica)) {
-            return "that needs feature level 2. To activate it now, set featureLevel=2 and run zkServer.sh reload";
-        }
         // The remaining checks need connections to the servers in the list.
         if (verdict.obstacle() != null || !own.matches(verdict.list())) {
             return verdict.obstacle();

@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.frontend.ServerLists;
 import org.lockstep.replica.Replica;
 import org.lockstep.server.config.ConfigException;
@@ -54,15 +53,11 @@ public final class ReconfigPlanner implements ServerLists {
             String leaving = in.readString();
             String all = in.readString();
             long version = in.readLong();
-            // Until the first change, earlier releases show version 0.
+            // Before the first change, the published version is 0, which a client may have read too.
             if (version != ANY_VERSION && version != shown.version() && version != now.publishedVersion()) {
                 err = ErrorCode.BAD_VERSION;
             } else {
-                List<EnsembleServer> changed = ServerList.change(trusted.localized(servers), joining, leaving, all, votersMin);
-                if (replica.configuration().inForce().featureLevel() == SharedSettings.LEVEL_MIN) {
-                    ServerList.requireFeatureLevelOne(servers, changed);
-                }
-                next = write(changed);
+                next = write(ServerList.change(trusted.localized(servers), joining, leaving, all, votersMin));
             }
         } catch (MalformedRecordException | NumberFormatException e) { // ZooKeeper treats both alike
             err = ErrorCode.MARSHALLING_ERROR;
@@ -70,7 +65,7 @@ public final class ReconfigPlanner implements ServerLists {
             LOG.warn("Reconfig refused: {}", e.getMessage());
             err = ErrorCode.BAD_ARGUMENTS;
         }
-        return new MembershipChange(err, now.version(), before, next, MembershipKeeper.reconfigKind(replica));
+        return new MembershipChange(err, now.version(), before, next, MembershipChange.Kind.RECONFIG);
     }
 
     private static byte[] write(List<EnsembleServer> servers) {

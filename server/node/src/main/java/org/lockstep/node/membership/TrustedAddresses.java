@@ -11,7 +11,6 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.PeerFilter;
-import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.EnsembleServer;
@@ -141,21 +140,6 @@ public final class TrustedAddresses implements PeerFilter {
     private Stream<EnsembleServer> configuredLine(int serverId) {
         return Stream.ofNullable(configured.server(serverId))
                 .filter(line -> !line.addresses().isEmpty());
-    }
-
-    /** A server that knows no other has nothing to compare with, and may be waiting for its ensemble to find it. */
-    @Override
-    public boolean detectsCopies() {
-        return trusted.size() > 1;
-    }
-
-    @Override
-    public boolean isCopy(int serverId, ServerSettings announced) {
-        return AnnouncedLists.listIn(serverId, announced)
-                .filter(list -> !history.predates(serverId, list, Long.MAX_VALUE))
-                .filter(list -> addressesOf(list.servers()).stream()
-                        .noneMatch(address -> address.serverId() != serverId && contains(address)))
-                .isPresent();
     }
 
     /** Whether both lists have some server at the same address, which is not a wildcard. */

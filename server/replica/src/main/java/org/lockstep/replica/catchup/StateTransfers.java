@@ -18,7 +18,6 @@ import org.lockstep.ensemble.core.Transport;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.replica.loop.MainLoop;
-import org.lockstep.state.IncomingState;
 import org.lockstep.state.OutgoingState;
 import org.lockstep.state.StateDoesNotFitException;
 import org.slf4j.Logger;
@@ -35,8 +34,6 @@ public final class StateTransfers {
     private static final long GROWTH_BYTES_MAX = 4L << 30;
     private static final long RETRY_MILLIS = 1000;
     private static final long SPACE_RETRY_MILLIS = 5000;
-    /** Ten minutes of retries. The other server's state may have shrunk by then. */
-    private static final int SKIPPED_IMPORTS_MAX = 120;
     /** No subscription has this number: the copy is for one that is to join. */
     private static final long TO_JOIN = Long.MAX_VALUE;
     /** A state that was asked for and has not begun to come after so long will not: what was said was lost, or there is none. */
@@ -62,10 +59,6 @@ public final class StateTransfers {
     private BooleanSupplier isFetchNeeded;
     private long copiesBegun;
     private long giveUpNanos = FIRST_GIVE_UP_NANOS;
-    /** Why the last import did not fit. Read by the {@link #mover}. */
-    private volatile StateDoesNotFitException lastLack;
-    /** On the {@link #mover}. */
-    private int skippedImports;
     private boolean arriving;
     private boolean over;
 
@@ -201,7 +194,7 @@ public final class StateTransfers {
         LOG.info("Copying the state of server {}", from.serverId());
         arriving = true;
         long number = ++copiesBegun;
-        receiver = new StateReceiver(loop, mover, header -> beginImport(header, featureLevel), stream, received,
+        receiver = new StateReceiver(loop, mover, header -> copies.importState(header, featureLevel), stream, received,
                 (mark, lost, lackOfSpace) -> {
                     boolean isWanted = !over && fetching == asked && isFetchNeeded.getAsBoolean();
                     if (mark != null && isWanted) {
@@ -234,16 +227,6 @@ public final class StateTransfers {
         }
     }
 
-    /** Release 0.4.0 announces no size, so each attempt to copy its state fills the disk before it fails. */
-    private IncomingState beginImport(byte[] header, int featureLevel) {
-        StateDoesNotFitException lack = lastLack;
-        if (lack != null && !lack.isWorthRetrying() && ++skippedImports < SKIPPED_IMPORTS_MAX) {
-            throw lack;
-        }
-        skippedImports = 0;
-        return copies.importState(header, featureLevel);
-    }
-
     private void discardImport() {
         try {
             copies.discardImport();
@@ -260,7 +243,6 @@ public final class StateTransfers {
         } else {
             LOG.warn("Waiting for disk space to copy the state of server {}: {}. Free up disk space{}", asked.feederId(),
                     lack.getMessage(), kept.map(reason -> ". This server keeps its own state " + reason).orElse(""));
-            lastLack = lack;
             retryLater(asked, SPACE_RETRY_MILLIS);
         }
     }

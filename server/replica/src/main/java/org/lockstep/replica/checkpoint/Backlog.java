@@ -64,10 +64,7 @@ public final class Backlog {
         return options.heapBytes() / HEAP_PARTS_FOR_REMOVALS / servers;
     }
 
-    /**
-     * What the end of a session may take in one step if no other large one is running. It covers every session that
-     * the default limits admit below feature level 6.
-     */
+    /** What the end of a session may take in one step if no other large one is running. */
     public long sessionEndBytesMax() {
         return MemoryShare.defaultLimit(options.heapBytes());
     }

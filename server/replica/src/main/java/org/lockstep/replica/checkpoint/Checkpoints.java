@@ -3,7 +3,6 @@ package org.lockstep.replica.checkpoint;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.apply.Applier;
 import org.lockstep.replica.disk.CheckpointStore;
@@ -144,12 +143,11 @@ public final class Checkpoints {
     }
 
     /**
-     * A restart judges a disk by the view of its checkpoint, and a standby's by the checkpoint itself. Older releases
-     * keep too little log for a member whose checkpoint is late. And only a checkpoint frees space on a low disk.
+     * A restart judges a disk by the view of its checkpoint, and a standby's by the checkpoint itself. And only
+     * a checkpoint frees space on a low disk.
      */
     private boolean isOrdinaryMember() {
         return view != null
-                && view.featureLevel() >= SharedSettings.LEVEL_POSTPONED_CHECKPOINTS
                 && durableState().viewId() == view.viewId()
                 && !backlog.isAnyDiskLow()
                 && !trimmer.isRoomScarce();

@@ -6,7 +6,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.replica.apply.Pending;
 import org.lockstep.replica.fetch.FetchQueue;
 import org.lockstep.state.HeapShare;
@@ -128,8 +127,7 @@ final class SessionEnds {
     }
 
     private void begin(End end) {
-        if (costBytes(end.sessionId()) <= shareBytes.getAsLong()
-                || state.featureLevel() < SharedSettings.LEVEL_SESSION_STEPS) {
+        if (costBytes(end.sessionId()) <= shareBytes.getAsLong()) {
             finish(end);
         } else {
             // After this empty step the session can gain no ephemerals.

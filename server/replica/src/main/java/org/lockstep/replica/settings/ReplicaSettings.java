@@ -22,7 +22,7 @@ public final class ReplicaSettings {
     private final Map<String, String> details = new TreeMap<>();
     private SharedSettings wanted;
     private Activation activation = Activation.WAITING;
-    /** In force at feature level 1, where the policy cannot change without a restart. */
+    /** In force before the first view, and for the old log entries of feature level 1. */
     private SharedSettings own;
 
     private @Nullable SharedSettings replicated;
@@ -36,8 +36,8 @@ public final class ReplicaSettings {
         this.scheduleTurn = scheduleTurn;
         this.listener = listener;
         this.policyAtStart = policyAtStart;
-        this.wanted = SharedSettings.of(SharedSettings.LEVEL_MIN, policyAtStart);
-        this.own = wanted;
+        this.wanted = SharedSettings.of(SharedSettings.LEVEL_OLDEST_SERVED, policyAtStart);
+        this.own = wanted.withFeatureLevel(SharedSettings.LEVEL_MIN);
     }
 
     /** A new incarnation begins with this core. */
@@ -61,7 +61,7 @@ public final class ReplicaSettings {
         publish();
     }
 
-    /** What the configuration of a server asks for; null if it is unreachable or an older release. */
+    /** What the configuration of a server asks for; null if it is unreachable. */
     public @Nullable ServerSettings announced(int serverId) {
         return core == null ? null : core.settingsOf(serverId);
     }

@@ -93,7 +93,7 @@ final class DiskFactsReader {
     }
 
     private Others others(Standing standing, boolean othersRefuseGrowth) {
-        // Releases up to 0.6.0 announce nothing, but report through the log once they are low.
+        // A member that is out of reach announces nothing, but has reported through the log if it is low.
         Predicate<Integer> isAmple = serverId ->
                 spaceOf(serverId) == null ? !othersRefuseGrowth : Announcement.AMPLE.text.equals(spaceOf(serverId));
         List<Integer> members = otherMembers().map(MemberId::serverId).toList();
@@ -117,9 +117,6 @@ final class DiskFactsReader {
 
     /** Counts members even if they are out of reach, because the broken link may be this server's. */
     private Replacement replacement(Standing standing, List<Integer> members, Predicate<Integer> isAmple) {
-        if (!ViewRecord.allowsStandby(status().decided())) {
-            return Replacement.NONE;
-        }
         boolean mayHaveSpare = standing.hasSpare() || !status().role().isInView(); // only members know who is ready
         long ample = members.stream().filter(isAmple).count();
         long relapsed = 0;

@@ -54,7 +54,7 @@ public final class Headroom implements CatchUpSpace {
         FreeSpace space = space();
         Collection<Integer> voterIds = current.core().status().countedVoterIds();
         return new Missed(
-                sizes.growthBytes(voterIds, space.livesOffReserve()) - space.stateOnlyBytes(),
+                sizes.growthBytes(voterIds) - space.stateOnlyBytes(),
                 sizes.leastLogBytes(voterIds),
                 refusedInViewId == decidedViewId() ? refusal : Refusal.NONE);
     }

@@ -18,7 +18,6 @@ import org.lockstep.state.machine.StateMachine;
 @NullMarked
 public final class StateSizes {
     private static final String KEY = "stateSize";
-    // Release 0.7.0 does not announce these two.
     private static final String EPHEMERALS_KEY = "ephemerals";
     private static final String ZNODES_KEY = "znodes";
 
@@ -103,19 +102,9 @@ public final class StateSizes {
                 .map(Long::parseLong);
     }
 
-    private boolean countsEphemerals(int serverId) {
-        ServerSettings other = settings.announced(serverId);
-        return other != null && other.details().containsKey(EPHEMERALS_KEY);
-    }
-
-    /**
-     * The growth up to the newest checkpoint among these servers. Catching up stores it, by log or by copy.
-     *
-     * @param acceptsClaims whether to use the sizes of release 0.7.0, which ephemerals can make many times too large
-     */
-    long growthBytes(Collection<Integer> serverIds, boolean acceptsClaims) {
+    /** The growth up to the newest checkpoint among these servers. Catching up stores it, by log or by copy. */
+    long growthBytes(Collection<Integer> serverIds) {
         return serverIds.stream()
-                .filter(serverId -> acceptsClaims || countsEphemerals(serverId))
                 .flatMap(serverId -> of(serverId).stream())
                 .max(Comparator.comparing(NewerState::checkpoint))
                 .map(newer -> newer.growthBytes() - newer.claimedBytes())

@@ -175,7 +175,7 @@ public final class CurrentView {
     }
 
     /** The clients must go, although this incarnation goes on. */
-    public void dismissClients() {
+    private void dismissClients() {
         if (hasClients) {
             dropClients();
         }

@@ -44,7 +44,7 @@ class EnsembleClockTest {
         void send(int to, Message message) {
             Server peer = running.get(to);
             if (peer != null) {
-                peer.inbox.add(() -> peer.exchange.onMessage(id, message));
+                peer.inbox.add(() -> peer.exchange.onMessage(id, (Message.Clock) message));
             }
         }
 

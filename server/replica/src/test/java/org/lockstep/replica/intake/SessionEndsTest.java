@@ -51,7 +51,7 @@ class SessionEndsTest {
     private final List<Integer> results = new ArrayList<>();
 
     SessionEndsTest() {
-        state.useOptions(SharedSettings.LEVEL_SESSION_STEPS, StateOptions.DEFAULTS);
+        state.useOptions(SharedSettings.LEVEL_OLDEST_SERVED, StateOptions.DEFAULTS);
     }
 
     @Test
@@ -164,15 +164,6 @@ class SessionEndsTest {
         applyAll();
         assertEquals(List.of(ErrorCode.OK, ErrorCode.SESSION_EXPIRED), results);
         assertEquals(0, state.ephemeralCount());
-    }
-
-    @Test
-    void olderFeatureLevelsHaveNoSteps() throws Exception {
-        state.useOptions(SharedSettings.LEVEL_SESSION_STEPS - 1, StateOptions.DEFAULTS);
-        open(1, LARGE);
-        expire(1);
-        applySlot();
-        assertFalse(state.hasSession(1));
     }
 
     private void open(long session, int ephemerals) throws MalformedRecordException {

@@ -63,7 +63,7 @@ public record AdminResponse(String json, Fields fields) {
         int status = connection.getResponseCode();
         if (status == HttpURLConnection.HTTP_NOT_FOUND) {
             throw new RefusedException("it keeps no " + subject
-                    + ": it is Apache ZooKeeper, an older release of Lockstep," + " or not an admin server");
+                    + ": it is Apache ZooKeeper, or not an admin server");
         }
         boolean ok = status == HttpURLConnection.HTTP_OK;
         byte[] body;

@@ -47,7 +47,7 @@ public final class HistoryText {
             notes.add("ACLs hide changes from you: " + Passwords.explainDenial(user) + ".");
             return notes;
         }
-        if (!history.has("hidden")) { // also from an older server
+        if (!history.has("hidden")) {
             notes.add("ACLs may hide changes from anybody but the super user, and a wrong password counts as none.");
         }
         notes.add("The journal has all changes after zxid " + text(history, "complete_after_zxid")

@@ -118,7 +118,7 @@ public final class Ports {
         return address + " is an admin port; give the client port (clientPort or secureClientPort in zoo.cfg)";
     }
 
-    /** Empty if the admin server is off, and for ZooKeeper and older releases, which do not know the word. */
+    /** Empty if the admin server is off, and for ZooKeeper, which does not know the word. */
     private Optional<OtherPort> namedAdminPort(Endpoint client) throws IOException {
         String response = client.send(connector, "admn").strip();
         if (!response.matches("https? [1-9][0-9]{0,4} [0-9a-f]+")) {
@@ -138,7 +138,6 @@ public final class Ports {
                 String token = Objects.toString(connection.getHeaderField(ProcessToken.HEADER), "");
                 boolean tls = port.intValue() < 0;
                 Object usable = tls ? fields.get("secure_client_port") : port;
-                // An older release does not name its port for TLS. It still gives the token.
                 int number = usable instanceof Number named ? named.intValue() : 0;
                 return new OtherPort(new Endpoint(admin.host(), number, tls), token);
             }
