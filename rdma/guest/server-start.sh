@@ -9,8 +9,8 @@ readonly SERVER_SETTINGS=(transport=rdma rdma.polling=event failureTimeout=6000 
     admin.enableServer=false heartbeatMillis=500 loneClientSpinMicros=0)
 readonly PACKAGE=$PWD/rdma/target/package
 readonly INSTALLED=/usr/share/lockstep
-readonly OLD_RELEASE=$PWD/target/releases/c6746b5c
-readonly OLD_JAR=$OLD_RELEASE/server/target/lockstep-server.jar
+readonly OLD_RELEASE=$PWD/target/releases/4c27eff24
+readonly OLD_JAR=$OLD_RELEASE/server/main/target/lockstep-server.jar
 readonly WORK=/tmp/servers
 
 # Unpacks the Debian package, builds the old release, and archives the classes of both.

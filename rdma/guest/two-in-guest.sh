@@ -38,7 +38,7 @@ first_guest() {
     start_server 1
     start_old_server 2 rdma.address=10.9.9.1
     await_metric lockstep_rdma_lanes 2 1 2 3
-    echo "ok: after $SECONDS s: RDMA between a server from the package, one under systemd in the other guest, and one of release c6746b5c"
+    echo "ok: after $SECONDS s: RDMA between a server from the package, one under systemd in the other guest, and one of the last release"
     packets=$(<"$SENT_PACKETS")
     replace_over_rdma 1 '' one
     replace_over_rdma 2 one two
@@ -49,7 +49,7 @@ first_guest() {
     kill "${PIDS[2]}"
     wait "${PIDS[2]}" || true
     replace 3 two three
-    start_server 2 rdma.address=10.9.9.1 featureLevel=2 standby=true
+    start_server 2 rdma.address=10.9.9.1 standby=true
     await_metric lockstep_standby 1 2
     replace 2 three four
     echo "ok: after $SECONDS s: server 2 was upgraded, and serves as standby"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Three servers in two guests that are wired together, with transport=rdma. They come from the Debian package in tools/dist/target, and
-# one runs under systemd. One starts with release c6746b5c, and is upgraded and restarted as a standby. At the end the second guest
+# one runs under systemd. One starts with the last release, and is upgraded and restarted as a standby. At the end the second guest
 # is killed outright: no packet says good-bye. The two servers that are left must go on.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."

@@ -4,9 +4,6 @@
 # Set them only when you install: a new name means new, empty volumes.
 nameOverride: ""
 fullnameOverride: ""
-# With either override, keeps the Services from selecting the pods of another chart with that name. 'auto' needs access to the cluster.
-# With 'helm template' and Argo CD, set it to true, but not while a pod of chart 0.7.0 still runs.
-strictSelectors: auto
 
 # The number of servers. Change it with 'helm upgrade', never with 'kubectl scale'.
 replicas: 3

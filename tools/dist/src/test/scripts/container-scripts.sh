@@ -86,11 +86,8 @@ chart() {
     HOSTNAME=zk-2 bash /tmp/given/files/start.sh >/dev/null
     expect "$digest"$'\n3' grep -hE '^(Digest|3$)' /conf/zoo.cfg /data/myid
     (
-        curl() { [[ $* != *"$DOWN"* ]]; }
         zkCli.sh() { grep reconfig && echo Committed new configuration; }
-        export -f curl zkCli.sh
-        DOWN=none expect '' bash /tmp/given/files/guard.sh
-        DOWN=zk-0 bash /tmp/given/files/guard.sh 2>&1 | grep -q 'not ready: zk-0\.'
+        export -f zkCli.sh
         REPLICAS=1 SERVER=zk bash /tmp/given/files/shrink.sh | grep -qx 'reconfig -remove 2,3'
     )
 }

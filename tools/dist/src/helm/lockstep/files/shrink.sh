@@ -20,7 +20,7 @@ quote=\"
 [[ $password != *\"* ]] || quote=\'
 
 echo "Removing servers $leaving"
-# In images up to 0.7.0, 'lockstep members' does not speak TLS. The Job's deadline ends the loop.
+# The Job's deadline ends the loop.
 while :; do
     output=$(printf '%s\n' "addauth digest ${quote}super:${password#super:}$quote" "reconfig -remove $leaving" |
         zkCli.sh -server "$SERVER" 2>&1) || :

@@ -12,5 +12,3 @@ data:
     # Pods change their addresses, and the cluster's DNS has a cache of its own.
     networkaddress.cache.ttl=1
     networkaddress.cache.negative.ttl=1
-  # Tells the next upgrade's Job that these pods have the preStop hook.
-  pods-wait-to-stop: "true"

@@ -7,5 +7,5 @@ metadata:
 spec:
   maxUnavailable: {{ .Values.disruptionBudget.maxUnavailable }}
   selector:
-    matchLabels: {{- include "lockstep.serverSelector" . | nindent 6 }}
+    matchLabels: {{- include "lockstep.serverLabels" . | nindent 6 }}
 {{- end }}

@@ -8,12 +8,12 @@ metadata:
   labels: {{- include "lockstep.labels" . | nindent 4 }}
 spec:
   podSelector:
-    matchLabels: {{- include "lockstep.serverSelector" . | nindent 6 }}
+    matchLabels: {{- include "lockstep.serverLabels" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
     - from:
         - podSelector:
-            matchLabels: {{- include "lockstep.serverSelector" . | nindent 14 }}
+            matchLabels: {{- include "lockstep.serverLabels" . | nindent 14 }}
         - podSelector:
             matchLabels: {{- include "lockstep.jobSelector" . | nindent 14 }}
     {{- if include "lockstep.hasBackup" . }}

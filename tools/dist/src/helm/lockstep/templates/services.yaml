@@ -4,7 +4,7 @@ metadata:
   name: {{ include "lockstep.name" . }}
   labels: {{- include "lockstep.labels" . | nindent 4 }}
 spec:
-  selector: {{- include "lockstep.serverSelector" . | nindent 4 }}
+  selector: {{- include "lockstep.serverLabels" . | nindent 4 }}
   {{- with (.Values.service | default dict).trafficDistribution }}
   trafficDistribution: {{ quote . }}
   {{- end }}
@@ -27,7 +27,7 @@ metadata:
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {{- include "lockstep.serverSelector" . | nindent 4 }}
+  selector: {{- include "lockstep.serverLabels" . | nindent 4 }}
   ports:
     - {name: server, port: 2888}
     - {name: election, port: 3888}
@@ -43,6 +43,6 @@ metadata:
   labels: {{- include "lockstep.labels" . | nindent 4 }}
 spec:
   clusterIP: None
-  selector: {{- include "lockstep.serverSelector" . | nindent 4 }}
+  selector: {{- include "lockstep.serverLabels" . | nindent 4 }}
   ports:
     - {name: server, port: 2888}

@@ -29,7 +29,6 @@ spec:
           command: [/bin/bash, -c]
           args:
             - |
-              {{- .Files.Get "files/guard.sh" | trim | replace "$" "$$" | nindent 14 }}
               {{- .Files.Get "files/shrink.sh" | trim | replace "$" "$$" | nindent 14 }}
           env:
             - {name: REPLICAS, value: {{ quote .Values.replicas }}}
