@@ -61,8 +61,8 @@ public class OutdatedViewTest {
                 "is chosen twice|two values of view",
                 edit(
                         "election/Proposer",
-                        "static ViewRecord highestAccepted(",
-                        "static ViewRecord highestAccepted(List<ViewChoice.Vote> all) { ViewRecord view = any(all);"
+                        "ViewRecord highestAccepted(",
+                        "ViewRecord highestAccepted(List<Vote> all) { ViewRecord view = any(all);"
                                 + " return ViewRecord.isOutdated(view) ? null : view; } static ViewRecord any(")),
         LEVEL_WAITS_FOR_ALL(
                 "no view",

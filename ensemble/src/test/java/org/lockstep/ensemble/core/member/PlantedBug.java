@@ -88,7 +88,7 @@ public enum PlantedBug {
             addRevoke(),
             edit("member/Lifecycle", "causes.exited(process);", "context.leases.revoke(process.serverId()); causes.exited(process);")),
     /** A voter derives the duration of a lease from its own failure timeout. */
-    LEASE_BY_OWN_TIMEOUT(edit("context/Leases", ": lease.nanos());", ": context.options.failureTimeoutNanos() * 8 / 10);")),
+    LEASE_BY_OWN_TIMEOUT(edit("context/Leases", "withMargin(lease.nanos())", "withMargin(context.options.failureTimeoutNanos() * 8 / 10)")),
     /** A voter goes on granting leases to a member after it has accepted a view without it. */
     GRANTS_AFTER_ACCEPTANCE(edit("context/Leases", "&& keepsLease(accepted, member)", "")),
     /** A voter grants a lease to a member that does not know that the voters have changed. */
