@@ -3,7 +3,6 @@ package org.lockstep.log.sim;
 import java.io.IOException;
 import java.util.Collections;
 import org.lockstep.directory.FileCheck;
-import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.sim.VolatileDisk.Loss;
 
@@ -97,6 +96,36 @@ enum CrashScript {
         run.crashAtAnyPoint();
         server.state().discard();
     })),
+    CONVERSION(run -> interruptConversion(run, Loss.EVERYTHING)),
+    CONVERSION_WITH_REORDERED_NAMES(run -> interruptConversion(run, Loss.ALL_BUT_THE_LAST_NAME)),
+    CONVERSION_AFTER_A_KILL(run -> {
+        leaveOldState(run);
+        run.crashDuringTheStart();
+    }),
+    CONVERSION_ON_A_FULL_DISK(run -> {
+        leaveOldState(run);
+        run.fillTheDiskDuringTheStart();
+    }),
+    CONVERSION_WITH_A_FAILED_FSYNC(run -> {
+        leaveOldState(run);
+        run.failAnyFsyncOfTheStart();
+        run.losePower(Loss.EVERYTHING);
+    }),
+    CONVERSION_OF_A_BLANK_DIRECTORY(run -> {
+        run.useOldFormat();
+        run.crashDuringTheStart();
+        run.losePower(Loss.ALL_BUT_THE_LAST_NAME);
+    }),
+    CONVERSION_OF_A_RECEIVED_STATE(run -> {
+        run.process(server -> {
+            storeFirstState(server);
+            write(server, 10, 100);
+            server.state().receive(server.lastDurable());
+        });
+        run.useOldFormat();
+        run.crashDuringTheStart();
+        run.losePower(Loss.ALL_BUT_THE_LAST_NAME);
+    }),
     LOG_DELETED_WHILE_STOPPED(run -> {
         run.process(server -> {});
         run.losePower(Loss.EVERYTHING);
@@ -183,15 +212,9 @@ enum CrashScript {
         void run(ScriptRun run) throws IOException;
     }
 
-    final LevelPlan plan;
     final Steps steps;
 
     CrashScript(Steps steps) {
-        this(LevelPlan.NEWEST, steps);
-    }
-
-    CrashScript(LevelPlan plan, Steps steps) {
-        this.plan = plan;
         this.steps = steps;
     }
 
@@ -215,6 +238,22 @@ enum CrashScript {
         server.installView();
         write(server, 1, 10_000);
         server.fold();
+    }
+
+    /** The log no longer has what the state has. */
+    private static void leaveOldState(ScriptRun run) throws IOException {
+        run.process(server -> {
+            storeFirstState(server);
+            checkpoint(server, 1, 70_000);
+            server.deleteCheckpointedSlots();
+        });
+        run.useOldFormat();
+    }
+
+    private static void interruptConversion(ScriptRun run, Loss loss) throws IOException {
+        leaveOldState(run);
+        run.crashDuringTheStart();
+        run.losePower(loss);
     }
 
     private static void deleteFilesInUse(ScriptRun run) throws IOException {

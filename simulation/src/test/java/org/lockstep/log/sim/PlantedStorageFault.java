@@ -121,6 +121,28 @@ enum PlantedStorageFault {
                     "store/StateFiles",
                     "directory.requireStateClosed();",
                     "Files.deleteIfExists(directory.manifestFile()); TableFiles.writeBlankManifest(directory);")),
+    OLD_STATE_DELETED_BEFORE_THE_MANIFEST_IS_DURABLE(
+            CrashScript.CONVERSION_WITH_REORDERED_NAMES,
+            "state.manifest is damaged.*missing",
+            edit(
+                    "store/upgrade/Conversion",
+                    "tables.publish();",
+                    "try { OldFiles.delete(target.manifestFile()); } catch (IOException e) {} tables.publish();")),
+    OLD_STATE_DELETED_ON_A_FULL_DISK(
+            CrashScript.CONVERSION_ON_A_FULL_DISK,
+            "state.manifest is damaged.*missing",
+            edit(
+                    "store/upgrade/Conversion",
+                    "String need =",
+                    "try { OldFiles.delete(target.manifestFile()); } catch (IOException x) {} String need =")),
+    DIRECTORY_MARKED_AFTER_THE_MANIFEST(
+            CrashScript.CONVERSION_AFTER_A_KILL,
+            "an older release would overlook the tables",
+            edit("store/upgrade/Conversion", "target.markFeatureLevel(", "tables.publish(); target.markFeatureLevel(")),
+    OLD_RECEIVED_STATE_NOT_CONVERTED(
+            CrashScript.CONVERSION_OF_A_RECEIVED_STATE,
+            "a received state is lost",
+            edit("store/upgrade/Conversion", "receive(old, directory, limits);", "")),
     LOG_LINKED_WITHOUT_A_DIRECTORY_FSYNC(
             CrashScript.LOG_DELETED_WHILE_STOPPED,
             "log.mdb is damaged.*missing",

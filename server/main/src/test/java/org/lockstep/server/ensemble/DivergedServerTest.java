@@ -268,7 +268,7 @@ class DivergedServerTest {
     private static void edit(
             EmbeddedEnsemble ensemble, int id, StoredDigest digest, BiConsumer<StateStore, Checkpoint.Sink> change) {
         try (DataDirectory directory = DataDirectory.open(ensemble.dataDir(id), StorageOptions.DEFAULT);
-                StateStore state = StateStore.open(directory, StorageOptions.DEFAULT, new MetricRegistry())) {
+                StateStore state = StateStore.open(directory, new MetricRegistry())) {
             byte[] mark = state.mark();
             byte[] contentDigest = digest == StoredDigest.KEPT ? state.contentDigest() : null;
             state.write(new Checkpoint() {
