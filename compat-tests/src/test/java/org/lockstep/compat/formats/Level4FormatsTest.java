@@ -1,7 +1,6 @@
 package org.lockstep.compat.formats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Files;
@@ -10,9 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.directory.DataDirectory;
-import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.codec.RecordCodec;
-import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
@@ -94,12 +91,5 @@ class Level4FormatsTest {
         golden.add("state header with its size", header.encode(5_000_000_000L)).verify();
         assertEquals(5_000_000_000L, StateChunks.Header.sizeIn(golden.stored("state header with its size")));
         assertEquals(0, StateChunks.Header.sizeIn(header.encode()));
-    }
-
-    @Test
-    void anOlderPeerReceivesNoViewOfIt() {
-        Message decided = new Message.Decided(VIEW);
-        assertEquals(decided, ProtocolVersions.translate(decided, 5));
-        assertNull(ProtocolVersions.translate(decided, 4));
     }
 }

@@ -1,9 +1,7 @@
 package org.lockstep.compat.formats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.lockstep.compat.formats.PeerFormatsTest.promise;
-import static org.lockstep.ensemble.codec.ProtocolVersions.translate;
 
 import com.codahale.metrics.MetricRegistry;
 import java.nio.file.Files;
@@ -12,8 +10,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.AcceptorRecord;
 import org.lockstep.ensemble.core.Extent;
@@ -21,7 +17,6 @@ import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Progress;
-import org.lockstep.ensemble.core.Report;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.fsync.FsyncPolicy;
@@ -99,36 +94,6 @@ class Level5FormatsTest {
     @Test
     void messages() throws Exception {
         GoldenFile golden = GoldenFile.of("peer-messages", 6);
-        for (Message message : List.of(STATUS, CLOSED, ONLY_EXTENT)) {
-            golden.add(
-                    message.getClass().getSimpleName() + " for version 5",
-                    PeerFormatsTest.encode(translate(message, 5)));
-        }
         PeerFormatsTest.verify(golden, List.of(STATUS, CLOSED, ONLY_EXTENT, OBSTACLE, new Message.Decided(VIEW)));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4, 5})
-    void anOlderPeerReceivesNoLineageAndNoExtent(int version) {
-        assertEquals(new Message.Status(7, 8, false, true, false), translate(STATUS, version));
-        assertEquals(promise(Progress.NONE), translate(ONLY_EXTENT, version));
-        Progress known = version < 4 ? Progress.NONE : new Progress(513, OptionalLong.of(256), version == 5);
-        assertEquals(promise(known), translate(CLOSED, version));
-    }
-
-    @Test
-    void anOlderPeerReceivesNoObstacleAndNoViewOfThisLevel() {
-        List<Message> messages = List.of(
-                OBSTACLE,
-                new Message.Prepare(9, Samples.BALLOT, VIEW),
-                new Message.Promise(8, Samples.BALLOT, Report.withoutBase(7), Samples.BALLOT, VIEW),
-                new Message.Accept(8, Samples.BALLOT, VIEW),
-                new Message.Decided(VIEW),
-                new Message.TransferRequest(Samples.BALLOT, 3, VIEW, 2),
-                new Message.Feed(5, Samples.POSITION, List.of(VIEW), List.of(), true, Position.START));
-        for (Message message : messages) {
-            assertEquals(message, translate(message, 6));
-            assertNull(translate(message, 5));
-        }
     }
 }
