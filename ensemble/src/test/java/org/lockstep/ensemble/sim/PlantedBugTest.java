@@ -75,7 +75,7 @@ class PlantedBugTest {
         "DELAYS_NOT_ADDED_UP", "RELAPSE_RETURNS_SOON", "CRASH_CLEARS_RECORD", "RELAPSED_SPARE_REFUSED", "LOW_DISK_STAYS_MEMBER",
         "FREEZES_ARE_HICCUPS", "DEAF_MEMBER_TOLERATED", "DEMOTION_ENDS_LEASE", "RESTART_CLEARS_FAILED_JOINS",
         "LATE_PROMISE_IGNORED", "STANDBY_JOINS_SHORTER_RESTART", "LINKS_WATCHED_ONLY_WHEN_NEAR", "CLOSED_LOG_ENDS_GRACE",
-        "MEMBER_NOT_AWAITED"})
+        "MEMBER_NOT_AWAITED", "STANDBY_NOT_AWAITED", "GRACE_RUNS_WITHOUT_MAJORITY"})
     void theSimulatorFinds(PlantedBug bug) {
         Expected expected = expected(bug);
         assertNotNull(expected, "name a scenario and a violation for this bug, or exclude it above");
