@@ -2,34 +2,27 @@ package org.lockstep.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.annotations.Out;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
+import org.lockstep.files.LibC;
 import org.lockstep.metrics.OptionalFacility;
 
 /** Asks Linux how much of a socket's output its peer has not acknowledged. Netty does not offer that. */
 @NullMarked
 public final class SendQueue {
-    private static final long SIOCOUTQ = 0x5411;
+    private static final int NO_SOCKET = -1;
     private static final long NOT_LOADED_BYTES = Integer.MAX_VALUE;
     private static final Thread LOADER = new Thread(SendQueue::load, "lockstep-send-queue");
     private static final AtomicBoolean STARTED = new AtomicBoolean();
     private static final int LOAD_MILLIS_MAX = 2000;
 
-    private static volatile @Nullable Sockets sockets;
     private static volatile boolean loaded;
-
-    /** The C library's call; public because a proxy is made of it. */
-    public interface Sockets {
-        int ioctl(int descriptor, long request, @Out int[] result);
-    }
 
     private SendQueue() {}
 
     /**
-     * Returns a large number for a moment after the first call, because generating the binding would stall the event
+     * Returns a large number for a moment after the first call, because linking the function would stall the event
      * loop. Returns 0 on systems that cannot tell.
      */
     static long bytes(Channel channel) {
@@ -43,15 +36,14 @@ public final class SendQueue {
             }
             return NOT_LOADED_BYTES;
         }
-        Sockets library = sockets;
-        int[] bytes = new int[1];
-        if (library != null && library.ioctl(socket.fd().intValue(), SIOCOUTQ, bytes) == 0) {
-            return bytes[0];
+        try {
+            return LibC.unacknowledgedBytes(socket.fd().intValue());
+        } catch (IOException e) {
+            if (socket.isOpen()) {
+                OptionalFacility.SEND_QUEUE.reportFailure(String.valueOf(e.getMessage()));
+            }
+            return 0;
         }
-        if (socket.isOpen()) {
-            OptionalFacility.SEND_QUEUE.reportFailure("SIOCOUTQ failed");
-        }
-        return 0;
     }
 
     /** Waits for the binding, if it is being loaded. */
@@ -64,9 +56,11 @@ public final class SendQueue {
     }
 
     private static void load() {
-        sockets = OptionalFacility.SEND_QUEUE
-                .attempt(() -> LibraryLoader.create(Sockets.class).load("c"))
-                .orElse(null);
+        try {
+            LibC.unacknowledgedBytes(NO_SOCKET);
+        } catch (IOException expected) {
+            // The call has linked the function. If it could not, the next one reports that.
+        }
         loaded = true;
     }
 }

@@ -1,12 +1,14 @@
 package org.lockstep.replica.sim;
 
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import jnr.ffi.LibraryLoader;
+import org.lockstep.files.LibC;
 
 /**
  * Lets the writes of a native library fail that has a file open in this process: from then on its descriptors lead elsewhere. What it
@@ -18,32 +20,25 @@ final class FullDevice {
     /** Writes seem to succeed, and then the flush fails. */
     private static final String UNFLUSHABLE = "/dev/null";
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
-    private static final int READ_AND_WRITE = 2;
-
-    /** Of the C library. */
-    public interface Descriptors {
-        int open(String path, int flags);
-
-        int dup2(int descriptor, int instead);
-
-        int close(int descriptor);
-    }
-
-    private static final Descriptors LIBC = LibraryLoader.create(Descriptors.class).load("c");
+    private static final LibC.Function DUP2 = new LibC.Function("dup2", JAVA_INT, JAVA_INT);
 
     private FullDevice() {}
 
     /** @param writes whether it is the writes that fail, else the flushes */
     static void putInPlaceOf(Path file, boolean writes) {
-        int device = LIBC.open(writes ? FULL : UNFLUSHABLE, READ_AND_WRITE);
         try (Stream<Path> all = Files.list(DESCRIPTORS)) {
             List<Path> those = all.filter(each -> leadsTo(each, file)).toList();
-            SimulationFailure.require(device >= 0 && !those.isEmpty(), "nobody has %s open", file);
-            those.forEach(each -> LIBC.dup2(device, Integer.parseInt(each.getFileName().toString())));
+            SimulationFailure.require(!those.isEmpty(), "nobody has %s open", file);
+            int device = LibC.open(Path.of(writes ? FULL : UNFLUSHABLE), LibC.O_RDWR);
+            try {
+                for (Path each : those) {
+                    DUP2.call(device, Integer.parseInt(each.getFileName().toString()));
+                }
+            } finally {
+                LibC.close(device);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } finally {
-            LIBC.close(device);
         }
     }
 

@@ -1,6 +1,6 @@
 package org.lockstep.files;
 
-import jnr.ffi.LibraryLoader;
+import java.io.IOException;
 import org.lockstep.metrics.OptionalFacility;
 
 /**
@@ -10,12 +10,6 @@ import org.lockstep.metrics.OptionalFacility;
 public final class QuietThread {
     static final int NICE = 10;
     private static final int NICE_MAX = 19;
-
-    /** The C library's call; public because a proxy is made of it. */
-    public interface Scheduling {
-        /** See nice(2); on Linux it is about the calling thread only. */
-        int nice(int more);
-    }
 
     private QuietThread() {}
 
@@ -34,9 +28,8 @@ public final class QuietThread {
     }
 
     /** Compares two results, because -1 is both an error and a valid priority. */
-    private static boolean tryLower() {
-        Scheduling library = LibraryLoader.create(Scheduling.class).load("c");
-        int before = library.nice(0);
-        return before == NICE_MAX || library.nice(NICE) > before;
+    private static boolean tryLower() throws IOException {
+        int before = LibC.nice(0);
+        return before == NICE_MAX || LibC.nice(NICE) > before;
     }
 }

@@ -1,8 +1,9 @@
 package org.lockstep.server.warmup;
 
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.files.NativeHeap;
+import org.lockstep.files.LibC;
 import org.lockstep.replica.view.JoinWarmUp;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.process.ResourceLimits;
@@ -96,7 +97,9 @@ public final class JoinRehearsal implements JoinWarmUp.Rehearsal {
     private static void trimLater() {
         try {
             TimeUnit.NANOSECONDS.sleep(TRIM_DELAY_NANOS);
-            NativeHeap.trim();
+            LibC.trimHeap();
+        } catch (IOException e) {
+            LOG.debug("Cannot return freed memory to the kernel", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,17 +1,16 @@
 package org.lockstep.store.table;
 
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import jnr.ffi.LastError;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.types.size_t;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.files.LibC;
 import org.lockstep.metrics.OptionalFacility;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class Mapping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Mapping.class);
-    private static final int MADV_RANDOM = 1;
+    private static final boolean IS_LINUX = "Linux".equals(System.getProperty("os.name"));
 
     /** On Windows the JDK says that nothing is loaded. */
     private static final boolean KNOWS_LOADED_PAGES =
@@ -32,26 +31,6 @@ public final class Mapping implements AutoCloseable {
 
     private @Nullable MappedByteBuffer buffer;
     private boolean readsAhead = true;
-
-    /** The C library's call; public because a proxy is made of it. */
-    public interface Memory {
-        int madvise(ByteBuffer start, @size_t long length, int advice);
-    }
-
-    /** Loaded only if it is needed. */
-    private static final class Native {
-        static final @Nullable Memory MEMORY = load();
-
-        private static @Nullable Memory load() {
-            return "Linux".equals(System.getProperty("os.name"))
-                    ? OptionalFacility.MADVISE
-                            .attempt(() -> LibraryLoader.create(Memory.class)
-                                    .failImmediately()
-                                    .load("c"))
-                            .orElse(null)
-                    : null;
-        }
-    }
 
     /** Maps as much of a file as one buffer can hold. It must have this size. */
     Mapping(Path path, long bytes) {
@@ -79,12 +58,12 @@ public final class Mapping implements AutoCloseable {
 
     /** Makes a cache miss read only its own page, instead of up to megabytes around it. */
     void disableReadAhead() {
-        if (readsAhead
-                && buffer != null
-                && Native.MEMORY != null
-                && Native.MEMORY.madvise(buffer, buffer.capacity(), MADV_RANDOM) != 0) {
-            OptionalFacility.MADVISE.reportFailure(
-                    "errno " + LastError.getLastError(jnr.ffi.Runtime.getSystemRuntime()));
+        if (readsAhead && buffer != null && IS_LINUX) {
+            try {
+                LibC.adviseRandom(MemorySegment.ofBuffer(buffer));
+            } catch (IOException e) {
+                OptionalFacility.MADVISE.reportFailure(String.valueOf(e.getMessage()));
+            }
         }
         readsAhead = false;
     }
