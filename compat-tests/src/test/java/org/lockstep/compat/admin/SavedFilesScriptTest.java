@@ -49,7 +49,7 @@ class SavedFilesScriptTest {
         String clean = "dataDir=DIR/data\n" + SERVERS;
         return Stream.of(
                 Arguments.of("UTF-8", "\uFEFF" + clean, "\uFEFF2"),
-                Arguments.of("UTF-16LE", clean, "2\r\n"),
+                Arguments.of("UTF-16LE", "\uFEFF" + clean, "\uFEFF2\r\n"),
                 Arguments.of("UTF-8", clean.replace('\n', '\r'), "# id\n\"2\"\n"),
                 Arguments.of("UTF-8", clean.replace("dataDir", "datadir").replace("server.2", "Server.2"), "02"),
                 Arguments.of("UTF-8", clean.replace("\n", " # note\n"), "2 # note"),
@@ -80,14 +80,19 @@ class SavedFilesScriptTest {
         Run run = shell("""
                 . "$BIN/zkEnv.sh"
                 show() { for name; do basename "$(cfg_directory dataDir "$name.cfg")"; done; }
-                show utf8 latin1 escape
-                mkdir -p josÃ©/version-2 jos\uFFFD/lockstep-3
-                show utf8 latin1
+                show utf8 escape
+                cfg_directory dataDir latin1.cfg
+                mkdir -p jos\uFFFD/lockstep-3
+                show utf8
+                rm -r jos\uFFFD
+                mkdir -p josÃ©/version-2
+                show utf8
                 mkdir -p josé/lockstep-3
                 "$BIN/zkServer.sh" start "$PWD/utf8.cfg"
                 """);
-        assertEquals("josé\njosé\njosé\njosÃ©\njos\uFFFD\n", run.out(), run.toString());
+        assertEquals("josé\njosé\njos\uFFFD\njosÃ©\n", run.out(), run.toString());
         assertEquals(1, run.code());
+        assertTrue(run.err().contains("latin1.cfg: line 1 is not UTF-8"), run.toString());
         assertTrue(run.err().contains("utf8.cfg: line 1: dataDir is ambiguous"), run.toString());
     }
 

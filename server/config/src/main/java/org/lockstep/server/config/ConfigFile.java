@@ -2,7 +2,6 @@ package org.lockstep.server.config;
 
 import java.io.CharConversionException;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -67,6 +66,9 @@ final class ConfigFile {
     private final String name;
     private final Properties values = new Properties();
     private final Map<String, Integer> lines = new HashMap<>();
+    /** By each key as it is written: its value with quotes and trailing comment. */
+    private final Map<String, String> literals = new HashMap<>();
+
     private final Map<String, String> errors = new LinkedHashMap<>();
     private final Map<String, String> respelled = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
@@ -104,11 +106,9 @@ final class ConfigFile {
     private static ConfigFile read(
             Path path, Properties system, Map<String, String> ignored, ConfigSyntax.BadLines badLines)
             throws ConfigException {
-        byte[] bytes;
         String text;
         try {
-            bytes = Files.readAllBytes(path);
-            text = TextFiles.decode(bytes);
+            text = TextFiles.decode(Files.readAllBytes(path));
         } catch (NoSuchFileException e) {
             throw new ConfigException(path + ": no such file; copy conf/zoo_sample.cfg there and edit it", e);
         } catch (CharConversionException e) {
@@ -119,7 +119,7 @@ final class ConfigFile {
         }
         ConfigFile file = new ConfigFile(path.toString());
         file.addAll(ConfigSyntax.parse(file.name, text, badLines), ignored);
-        file.keepPathsInUse(literalReadings(bytes), system);
+        file.keepPathsInUse(system);
         return file;
     }
 
@@ -178,6 +178,7 @@ final class ConfigFile {
                                 + " give each server its own id");
             }
             lines.put(key, entry.line());
+            literals.put(entry.key(), entry.literal());
             if (!key.equals(entry.key()) || !value.equals(entry.literal())) {
                 adjusted.add(entry.line());
             }
@@ -223,30 +224,17 @@ final class ConfigFile {
         return entry.literal();
     }
 
-    /** The file as earlier releases read it (UTF-8), and as ZooKeeper reads it (ISO-8859-1). */
-    private static List<Properties> literalReadings(byte[] bytes) {
-        List<Properties> readings = new ArrayList<>();
-        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.ISO_8859_1)) {
-            try {
-                readings.add(ConfigSyntax.load(new String(bytes, charset)));
-            } catch (IllegalArgumentException malformedEscape) {
-                // No server has ever started with this reading.
-            }
-        }
-        return readings;
-    }
-
-    private void keepPathsInUse(List<Properties> readings, Properties system) throws ConfigException {
+    private void keepPathsInUse(Properties system) throws ConfigException {
         DirectoryChoice choice = new DirectoryChoice(name, system);
         String dataDir = Setting.DATA_DIR.key;
         String dataLogDir = Setting.DATA_LOG_DIR.key;
         if (values.containsKey(dataDir)) {
-            List<String> spellings = spellings(dataDir, readings);
+            List<String> spellings = spellings(dataDir);
             chooseDirectory(dataDir, spellings, choice.withData(spellings), choice);
         }
         if (values.containsKey(dataLogDir)) {
-            List<String> spellings = spellings(dataLogDir, readings);
-            if (readings.stream().anyMatch(read -> read.containsKey(dataDir) && !read.containsKey(dataLogDir))) {
+            List<String> spellings = spellings(dataLogDir);
+            if (literals.containsKey(dataDir) && !literals.containsKey(dataLogDir)) {
                 // The line used to be ignored, so the log may be in dataDir.
                 spellings.add(values.getProperty(dataDir, ""));
             }
@@ -255,17 +243,20 @@ final class ConfigFile {
         for (String key : values.stringPropertyNames()) {
             Setting setting = KeySpelling.setting(key);
             if (setting != null && setting.namesFile()) {
-                keepExistingFile(key, readings);
+                // A file that exists under the literal spelling is the one that has been in use.
+                literalSpellings(key).stream()
+                        .filter(ConfigFile::exists)
+                        .findFirst()
+                        .ifPresent(file -> values.setProperty(key, file));
             }
         }
     }
 
     /** Returns the intended value of {@code key}, followed by the other ways it may have been read. */
-    private List<String> spellings(String key, List<Properties> readings) {
+    private List<String> spellings(String key) {
         String intended = values.getProperty(key);
         List<String> spellings = new ArrayList<>(List.of(intended));
-        readings.forEach(
-                reading -> spellings.add(reading.getProperty(key, intended).trim()));
+        spellings.addAll(literalSpellings(key));
         spellings.add(Normalizer.normalize(intended, Normalizer.Form.NFC));
         spellings.add(Normalizer.normalize(intended, Normalizer.Form.NFD));
         return spellings;
@@ -310,15 +301,18 @@ final class ConfigFile {
         }
     }
 
-    /** A file that exists under the literal spelling is the one that has been in use. */
-    private void keepExistingFile(String key, List<Properties> readings) {
-        for (Properties reading : readings) {
-            String literal = reading.getProperty(key);
-            if (literal != null && exists(literal.trim())) {
-                values.setProperty(key, literal.trim());
-                return;
-            }
-        }
+    /**
+     * The names under which a path may have been created: as it is written, as ZooKeeper garbles UTF-8, and as early
+     * releases garbled it while the file was Latin-1.
+     */
+    private List<String> literalSpellings(String key) {
+        String literal = literals.get(key);
+        return literal == null
+                ? List.of()
+                : List.of(
+                        literal,
+                        new String(literal.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1),
+                        literal.replaceAll("\\P{ASCII}", String.valueOf(TextFiles.UNREADABLE)));
     }
 
     private static boolean exists(String file) {

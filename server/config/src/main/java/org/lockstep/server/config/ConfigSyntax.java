@@ -9,6 +9,7 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.wire.TextFiles;
 
 /** The syntax of zoo.cfg: Java properties, plus the quotes and trailing comments that people add to values. */
 @NullMarked
@@ -71,6 +72,9 @@ final class ConfigSyntax {
     }
 
     private static List<Entry> parseLine(String name, int number, String line) throws ConfigException {
+        if (line.indexOf(TextFiles.UNREADABLE) >= 0) {
+            throw new ConfigException(name + ": line " + number + " is not UTF-8; save the file as UTF-8");
+        }
         Properties parsed;
         try {
             parsed = load(line);

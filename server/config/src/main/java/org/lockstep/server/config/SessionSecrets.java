@@ -1,6 +1,5 @@
 package org.lockstep.server.config;
 
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.wire.TextFiles;
 
 /**
  * The secrets from which a server derives session passwords.
@@ -82,7 +80,7 @@ public record SessionSecrets(
                     "holds fewer than " + LETTERS_MIN + " characters",
                     "fill it with: openssl rand -base64 32");
         }
-        if (dependsOnEncoding(bytes, text)) {
+        if (dependsOnEncoding(text)) {
             source.warnings()
                     .add(
                             source.place(key) + ": " + file + " has a byte order mark, CRLF line endings or an encoding"
@@ -91,11 +89,7 @@ public record SessionSecrets(
         return new SessionSecret(file, text);
     }
 
-    private static boolean dependsOnEncoding(byte[] bytes, String text) {
-        try {
-            return !TextFiles.decode(bytes).strip().equals(text);
-        } catch (CharConversionException binary) {
-            return false;
-        }
+    private static boolean dependsOnEncoding(String text) {
+        return text.chars().anyMatch(c -> "\uFEFF\uFFFD\0\r".indexOf(c) >= 0);
     }
 }

@@ -1,17 +1,21 @@
 package org.lockstep.server.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.CharConversionException;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
+import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,11 +39,11 @@ class ConfigFileTest {
         return Stream.of(
                 variant("byte order mark", "UTF-8", text -> "\uFEFF" + text),
                 variant("Windows Unicode", "UTF-16LE", text -> "\uFEFF" + text.replace("\n", "\r\n")),
-                variant("UTF-16 without a mark", "UTF-16BE", text -> text),
+                variant("big-endian UTF-16", "UTF-16", text -> text),
                 variant("comments", "UTF-8", text -> text.replace("\n", "\t# it's \"this\"\n")),
                 variant("quotes", "UTF-8", text -> text.replaceAll("(?m)([^=\\n]+)$", "\"$1\" # note")),
                 variant("single quotes", "UTF-8", text -> text.replaceAll("(?m)([^=\\n]+)$", "'$1'")),
-                variant("curly quotes", "windows-1252", text -> text.replaceAll("(?m)([^=\\n]+)$", "\u201C$1\u201D")),
+                variant("curly quotes", "UTF-8", text -> text.replaceAll("(?m)([^=\\n]+)$", "\u201C$1\u201D")),
                 variant("no-break spaces", "UTF-8", text -> text.replace("=", "\u00A0=\u00A0")),
                 variant(
                         "capitals",
@@ -63,6 +67,61 @@ class ConfigFileTest {
         assertEquals(2, saved.serverId());
         assertEquals(2182, saved.clientPort());
         assertEquals(List.of(), saved.warnings());
+    }
+
+    @Test
+    void noEncodingIsMisread() throws Exception {
+        List<String> charsets =
+                List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "windows-1252", "ISO-8859-2", "KOI8-R", "Shift_JIS");
+        Random random = new Random(1);
+        for (int round = 0; round < 300; round++) {
+            Charset charset = Charset.forName(charsets.get(random.nextInt(charsets.size())));
+            boolean marked = charset.name().startsWith("UTF") && random.nextBoolean();
+            String start = marked ? "\uFEFF" : "";
+            String end = List.of("\n", "\r\n", "\r").get(random.nextInt(3));
+            String password = word(random, charset);
+            String text = start + "# " + word(random, charset) + end + "ssl.keyStore.password=" + password + end;
+            Path zooCfg = Files.writeString(home.resolve("zoo.cfg"), text, charset);
+            Path file = Files.writeString(home.resolve("password"), start + password + end, charset);
+            StoreConfig store = new StoreConfig("key", file, "JKS", null, file);
+            boolean readable = switch (charset.name()) {
+                case "UTF-8" -> true;
+                case "UTF-16LE", "UTF-16BE" -> marked;
+                case "UTF-32LE" -> false;
+                default -> password.matches("\\p{ASCII}*");
+            };
+            String what = charset + ": " + text;
+            if (readable) {
+                assertEquals(password, ConfigQuery.values(zooCfg).getProperty("ssl.keyStore.password"), what);
+                assertEquals(password, store.readPassword(), what);
+            } else {
+                assertAsksForUtf8(zooCfg, assertThrows(ConfigException.class, () -> ConfigQuery.values(zooCfg), what));
+                assertAsksForUtf8(file, assertThrows(CharConversionException.class, store::readPassword, what));
+            }
+        }
+    }
+
+    /** Three characters that the charset has, with a letter between any two. */
+    private static String word(Random random, Charset charset) {
+        List<String> characters = Stream.of("a", "Z", "7", "-", "é", "ß", "€", "ř", "ж", "日", "\uD83D\uDD11")
+                .filter(charset.newEncoder()::canEncode)
+                .toList();
+        return String.join(
+                "x",
+                random.ints(3, 0, characters.size()).mapToObj(characters::get).toList());
+    }
+
+    private static void assertAsksForUtf8(Path file, Exception refusal) {
+        String message = refusal.getMessage();
+        assertTrue(message.matches(Pattern.quote(file + ": line ") + "[12] .*; save the file as UTF-8"), message);
+    }
+
+    @Test
+    void aLineThatIsNotUtf8DoesNotHideTheOthersFromTheScripts() throws Exception {
+        Path file = Files.writeString(home.resolve("zoo.cfg"), "dataDir=x\ndataLogDir=y # größe\n", ISO_8859_1);
+        ConfigFile lenient = ConfigQuery.read(file.toString());
+        assertEquals("x", ConfigQuery.value(lenient, "dataDir"));
+        assertAsksForUtf8(file, assertThrows(ConfigException.class, () -> ConfigQuery.value(lenient, "dataLogDir")));
     }
 
     private ServerConfig ensemble(String charset, UnaryOperator<String> edit) throws Exception {
@@ -151,6 +210,11 @@ class ConfigFileTest {
         ServerConfig config = read("dataDir=x", "sessionSecretFile=" + file);
         assertEquals("\uFEFF0123456789abcdef", config.sessionSecrets().secret().text());
         assertWarns(config, "line 3: " + file + " has a byte order mark");
+
+        Files.writeString(file, "0123456789abcdéf\n", ISO_8859_1);
+        config = read("dataDir=x", "sessionSecretFile=" + file);
+        assertEquals("0123456789abcd\uFFFDf", config.sessionSecrets().secret().text());
+        assertWarns(config, "an encoding other than UTF-8");
     }
 
     @ParameterizedTest

@@ -81,8 +81,9 @@ class SettingsFilesTest {
 
         ## File formats
 
-        Configuration, `myid`, JAAS, PEM and password files may be UTF-8 or UTF-16, with any line endings and an optional byte order
-        mark. Configuration and password files may also be Latin-1.
+        Configuration, `myid`, JAAS, PEM and password files are UTF-8, or UTF-16 with a byte order mark, with any line endings.
+        Comment lines in configuration and JAAS files may be in Latin-1 or another code page. Any other line that is not UTF-8 is
+        refused, with its number. A JAAS value is only warned of, because Java clients that share the file lose the same characters.
 
         Configuration files ignore the letter case of keys, quotes around values, and trailing comments (a space, then `#` or `;`).
         To keep such a `#`, quote the value or write `\\#`. ZooKeeper reads all of these literally, hence these logged exceptions:

@@ -43,7 +43,9 @@ final class JaasFile {
         }
         byte[] bytes = Files.readAllBytes(file);
         String asJdkReadsIt = new String(bytes, StandardCharsets.UTF_8);
-        String text = TOKEN.matcher(decode(file, bytes, asJdkReadsIt)).replaceAll(JaasFile::standardToken);
+        String decoded = TextFiles.decode(bytes);
+        warnOfUnreadableValues(file, decoded);
+        String text = TOKEN.matcher(decoded).replaceAll(JaasFile::standardToken);
         boolean standard = text.lines().toList().equals(asJdkReadsIt.lines().toList());
         Configuration configuration = standard ? Configuration.getConfiguration() : parse(text);
         AppConfigurationEntry[] entries = configuration.getAppConfigurationEntry(name);
@@ -61,19 +63,16 @@ final class JaasFile {
     }
 
     /** Java clients that share a Latin-1 file all misread its passwords alike, and must keep matching the server. */
-    private static String decode(Path file, byte[] bytes, String asJdkReadsIt) throws IOException {
-        if (asJdkReadsIt.indexOf('\0') >= 0) {
-            return TextFiles.decode(bytes);
-        }
-        TOKEN.matcher(asJdkReadsIt)
+    private static void warnOfUnreadableValues(Path file, String text) {
+        TOKEN.matcher(text)
                 .results()
-                .filter(token -> token.group().startsWith("\"") && token.group().indexOf('\uFFFD') >= 0)
+                .filter(token -> "\"'".indexOf(token.group().charAt(0)) >= 0)
+                .filter(token -> token.group().indexOf(TextFiles.UNREADABLE) >= 0)
                 .forEach(token -> LOG.warn(
                         "{}: line {}: a value is not valid UTF-8, so its non-ASCII characters are lost;"
                                 + " save the file as UTF-8",
                         file,
-                        asJdkReadsIt.substring(0, token.end()).lines().count()));
-        return TextFiles.decode(asJdkReadsIt.getBytes(StandardCharsets.UTF_8));
+                        text.substring(0, token.end()).lines().count()));
     }
 
     private static String standardToken(MatchResult match) {

@@ -44,7 +44,8 @@ class JaasFileTest {
                 Arguments.of("UTF-8", CLEAN),
                 Arguments.of("UTF-8", "\uFEFF" + CLEAN),
                 Arguments.of("UTF-16", CLEAN.replace("\n", "\r\n")),
-                Arguments.of("UTF-16LE", CLEAN),
+                Arguments.of("UTF-16LE", "\uFEFF" + CLEAN),
+                Arguments.of("UTF-8", CLEAN.replace('\n', '\r')),
                 Arguments.of("UTF-8", CLEAN.replace("\n", " # a \"note\n")),
                 Arguments.of("UTF-8", CLEAN.replace("\"plain\"", "'plain'")),
                 Arguments.of("UTF-8", CLEAN.replace("Server {", "server {")));
@@ -56,6 +57,15 @@ class JaasFileTest {
         JaasSection section = find(text.getBytes(charset));
         assertNotNull(section);
         assertEquals(Map.of("ann", "it's #1 \"é\"", "bob", "plain"), section.passwords());
+    }
+
+    @Test
+    void onlyCommentsNeedNotBeUtf8() throws Exception {
+        String text = "// café\nServer { Module required user_bob=\"plain\"; }; # größe\n";
+        assertEquals(Map.of("bob", "plain"), find(text.getBytes("ISO-8859-1")).passwords());
+        String message = assertThrows(ConfigException.class, () -> find(text.getBytes("UTF-16LE")))
+                .getMessage();
+        assertTrue(message.contains("jaas.conf") && message.contains("UTF-16 without a byte order mark"), message);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package org.lockstep.server.tls;
 
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.wire.Base64Text;
-import org.lockstep.wire.TextFiles;
 
 /**
  * The part of a PEM file from a BEGIN line to its END line.
@@ -44,12 +42,9 @@ record PemBlock(String label, Map<String, String> headers, String base64) {
         return blocks;
     }
 
+    /** PEM is ASCII, which UTF-16 only pads with zero bytes. */
     private static String text(byte[] file) {
-        try {
-            return TextFiles.decode(file);
-        } catch (CharConversionException binary) {
-            return new String(file, StandardCharsets.ISO_8859_1);
-        }
+        return new String(file, StandardCharsets.ISO_8859_1).replace("\0", "");
     }
 
     byte[] bytes() throws IOException {

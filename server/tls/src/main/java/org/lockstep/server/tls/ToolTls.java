@@ -82,7 +82,8 @@ public final class ToolTls {
             if (file.isEmpty()) {
                 settings.putAll(System.getProperties());
             } else {
-                settings.putAll(ClientProperties.parse(VARIABLE + "=" + file, TextFiles.read(Path.of(file))));
+                String text = TextFiles.decode(Files.readAllBytes(Path.of(file)));
+                settings.putAll(ClientProperties.parse(VARIABLE + "=" + file, text));
             }
         } catch (IOException | IllegalArgumentException e) {
             String reason = e instanceof IOException io ? IoErrors.reason(io) : e.getMessage();
