@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.directory.DirectoryReplacement;
@@ -15,6 +16,7 @@ import org.lockstep.directory.StoppedDirectory;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Recovered;
 import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.DurableFiles;
 import org.lockstep.files.OwnerOnly;
 import org.lockstep.files.StorageOptions;
@@ -28,6 +30,8 @@ import org.lockstep.zkfiles.recovery.Survivor;
 
 /** Writes the state of a server that has been stopped so that Apache ZooKeeper starts from it. */
 public final class Exporter {
+    private static final String DRAFT = "export.new";
+
     private Exporter() {}
 
     /**
@@ -37,22 +41,35 @@ public final class Exporter {
      * @param zxid of the last transaction in it
      * @param replayed what replaying the log found; null if the last checkpoint had everything
      */
-    public record Result(Path file, long zxid, long nodeCount, int sessionCount, Findings replayed) {}
+    public record Result(Path file, long zxid, long nodeCount, int sessionCount, boolean hasTtlNodes, Findings replayed) {}
 
     /** As {@link #write(Path, Path, Path, Supplier, Progress)}, without the server's configuration. */
     public static Result write(Path dataDir, Path dataLogDir, Path target, Progress progress) throws IOException {
         return write(dataDir, dataLogDir, target, () -> null, progress);
     }
 
+    /** As {@link #write(Path, Path, Path, Supplier, BiConsumer, Progress)}, without a check. */
+    public static Result write(Path dataDir, Path dataLogDir, Path target, Supplier<Survivor.Settings> settings, Progress progress)
+            throws IOException {
+        return write(dataDir, dataLogDir, target, settings, (_, _) -> { }, progress);
+    }
+
     /**
      * Writes {@code version-2} with a snapshot and the epochs below {@code target}.
      *
      * @param settings asked only if the log must be replayed; gives null if the server's configuration is unknown
+     * @param check is also told whether other voters may have later writes; throws to leave nothing that ZooKeeper would start from
      * @throws ZooKeeperDataException when {@code target} has such files already, or the replay needs the unknown configuration
      */
-    public static Result write(Path dataDir, Path dataLogDir, Path target, Supplier<Survivor.Settings> settings, Progress progress)
-            throws IOException {
+    public static Result write(Path dataDir, Path dataLogDir, Path target, Supplier<Survivor.Settings> settings,
+            BiConsumer<Result, Boolean> check, Progress progress) throws IOException {
         Result result = export(dataDir, dataLogDir, target, settings, progress);
+        try {
+            check.accept(result, hasOtherVoters(dataDir, dataLogDir));
+            publish(result);
+        } finally {
+            Files.deleteIfExists(result.file().resolveSibling(DRAFT));
+        }
         if (Files.isSameFile(target, dataDir)) { // or the server would take the export for an attempt to restore
             new ZooKeeperFilesRecord(dataDir, dataLogDir).update();
         }
@@ -117,17 +134,29 @@ public final class Exporter {
         Path directory = OwnerOnly.ensureDirectory(target.resolve("version-2"));
         long zxid = tree.lastZxid();
         Path file = directory.resolve("snapshot." + Long.toHexString(zxid));
-        Path draft = directory.resolve("export.new");
+        Path draft = directory.resolve(DRAFT);
         long count = writeSnapshot(tree, draft, progress);
         try (FileChannel written = FileChannel.open(draft, StandardOpenOption.WRITE)) {
             written.force(true);
         }
+        return new Result(file, zxid, count, tree.sessions().size(), tree.hasTtlNodes(), replayed);
+    }
+
+    private static boolean hasOtherVoters(Path dataDir, Path dataLogDir) {
+        try (DataDirectory directory = DataDirectory.open(dataDir, dataLogDir, StorageOptions.DEFAULT);
+                LmdbLog log = LmdbLog.openMember(directory, FsyncPolicy.DURABLE, StorageOptions.DEFAULT, new MetricRegistry())) {
+            ViewRecord view = log.recovered().decided();
+            return view == null || view.voters().stream().anyMatch(voter -> !directory.diskId().equals(String.valueOf(voter.diskId())));
+        }
+    }
+
+    private static void publish(Result result) throws IOException {
+        Path directory = result.file().getParent();
         // ZooKeeper refuses to start when the epochs are behind its data.
-        String epoch = Long.toString(zxid >>> Integer.SIZE);
+        String epoch = Long.toString(result.zxid() >>> Integer.SIZE);
         DurableFiles.write(directory.resolve("acceptedEpoch"), epoch);
         DurableFiles.write(directory.resolve("currentEpoch"), epoch);
-        Files.move(draft, file);
+        Files.move(directory.resolve(DRAFT), result.file());
         DurableFiles.syncDirectory(directory);
-        return new Result(file, zxid, count, tree.sessions().size(), replayed);
     }
 }
