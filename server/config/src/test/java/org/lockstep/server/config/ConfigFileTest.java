@@ -71,8 +71,8 @@ class ConfigFileTest {
 
     @Test
     void noEncodingIsMisread() throws Exception {
-        List<String> charsets =
-                List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "windows-1252", "ISO-8859-2", "KOI8-R", "Shift_JIS");
+        List<String> charsets = List.of(
+                "UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "windows-1252", "ISO-8859-2", "KOI8-R", "Shift_JIS");
         Random random = new Random(1);
         for (int round = 0; round < 300; round++) {
             Charset charset = Charset.forName(charsets.get(random.nextInt(charsets.size())));

@@ -99,7 +99,8 @@ public final class Mapping implements AutoCloseable {
 
     /**
      * Unmaps the file, because otherwise it would keep its disk space until a garbage collection. A read at the same
-     * time would crash the JVM.
+     * time would crash the JVM. A shared {@code Arena} would prevent that, but closing one waits for every running
+     * thread, which delays a checkpoint by milliseconds for each file on a busy host.
      */
     @Override
     public void close() {
