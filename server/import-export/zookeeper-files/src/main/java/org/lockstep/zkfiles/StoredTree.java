@@ -34,6 +34,10 @@ public final class StoredTree implements WholeTree, AutoCloseable {
         return lastZxid;
     }
 
+    boolean hasTtlNodes() {
+        return StateTables.hasTtlNodes(state);
+    }
+
     public long nodeCount() {
         return StateTables.nodeCount(state);
     }

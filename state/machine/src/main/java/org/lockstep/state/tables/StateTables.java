@@ -1,7 +1,10 @@
 package org.lockstep.state.tables;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.lockstep.state.Node;
 import org.lockstep.state.StateBase;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.wire.MalformedRecordException;
@@ -33,6 +36,18 @@ public final class StateTables {
             }
         });
         return found[0];
+    }
+
+    public static boolean hasTtlNodes(StateBase base) {
+        List<String> reapable = new ArrayList<>();
+        base.forEach(StateBase.Table.REAPABLES, (key, value) -> {
+            try {
+                reapable.add(TableChanges.readPath(value));
+            } catch (MalformedRecordException e) {
+                throw new IllegalStateException("damaged state: the path of a container or TTL node cannot be read", e);
+            }
+        });
+        return reapable.stream().anyMatch(path -> Node.ttlMillis(base.find(path).owner) > 0);
     }
 
     /** The timeouts of all sessions in milliseconds, by their ids. */
