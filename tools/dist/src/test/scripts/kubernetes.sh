@@ -374,9 +374,12 @@ scenario_weights() {
 
     say only the server is replaced
     replace_statefulset 's/value: apache/value: lockstep/'
-    await "the first pod names the remedy" logged "$name-0" 'WARN.*podManagementPolicy: Parallel'
+    await "the first pod refuses the weights" logged "$name-0" 'weight.N cannot be obeyed'
+
+    say the weights are removed
+    replace_statefulset 's/ group.1=1:2:3 weight.1=10//'
+    await "the first pod names the remedy" logged "$name-0" 'podManagementPolicy: Parallel'
     kubectl exec "$name-0" -- zkServer.sh doctor >diagnosis || :
-    grep '^warn.*podManagementPolicy: Parallel' diagnosis
     grep '^ok *limits *384 MiB; JVM flags added: -Xms96m' diagnosis
 
     say the pods start together

@@ -124,7 +124,7 @@ final class ConfigReader {
     }
 
     private static boolean isMembership(String key) {
-        return ServerLines.isServerKey(key) || EnsembleReader.isQuorumShape(key);
+        return ServerLines.isServerKey(key) || HierarchicalQuorum.isKey(key);
     }
 
     private ServerConfig read() throws ConfigException {

@@ -86,6 +86,9 @@ final class EnsembleReader {
             warnings.add("minView=" + minView + " is below a majority (" + majority + " of " + voters
                 + " voters): an acknowledged write may be stored on only " + minView + " server" + (minView == 1 ? "" : "s"));
         }
+        if (all.size() > 1 && linesWhole) {
+            new HierarchicalQuorum(source, all).check(Math.max(minView, majority));
+        }
         int heartbeat = source.number(Setting.HEARTBEAT_MILLIS);
         int failureTimeout = source.number(Setting.FAILURE_TIMEOUT);
         if (failureTimeout < HEARTBEATS_PER_FAILURE_TIMEOUT * heartbeat) {
@@ -233,15 +236,6 @@ final class EnsembleReader {
                 warnings.add("server." + server.id() + " has several addresses, and only the first is used: " + server.address());
             }
         }
-        if (source.file().stringPropertyNames().stream().anyMatch(EnsembleReader::isQuorumShape)) {
-            warnings.add("group.N and weight.N are ignored: a view needs a majority of all voters, and every voter has the same weight"
-                + (voters == 1 ? "" : ". No server becomes ready alone, so in Kubernetes the StatefulSet needs podManagementPolicy:"
-                    + " Parallel, and its headless Service publishNotReadyAddresses: true; see docs/tasks/clickhouse.md"));
-        }
-    }
-
-    static boolean isQuorumShape(String key) {
-        return key.startsWith("group.") || key.startsWith("weight.");
     }
 
     private void warnOfPeerType() {

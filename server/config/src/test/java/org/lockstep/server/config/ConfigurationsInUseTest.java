@@ -130,6 +130,7 @@ class ConfigurationsInUseTest {
                 group.1 = 1:2:3
                 group.2 = 4:5
                 weight.1 = 10
+                minView = 5
                 """),
             of("ZooKeeper's own tests", 1, """
                 tickTime=4000
@@ -213,7 +214,7 @@ class ConfigurationsInUseTest {
                 server.1=a:2888:3888
                 server.2=b:2888:3888
                 server.3=c:2888:3888
-                """, List.of("sslQuorum", "ssl.keyStore.location")));
+                """, List.of("sslQuorum", "ssl.clientAuth", "ssl.keyStore.location")));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,7 +110,7 @@ class EnsembleConfigTest {
             server.2=h:1:2:participant;0.0.0.0:5;127.0.0.1:6
             server.3=j:1:2:participant;;0.0.0.0:7
             version=0""", read(servers("server.2=h:1:2;5;127.0.0.1:6", "server.3=j:1:2;;7"), "clientPort=5",
-                "ssl.keyStore.location=" + Files.writeString(directory.resolve("k.pem"), "")).ensemble().membershipText());
+                "ssl.clientAuth=none", "ssl.keyStore.location=" + Files.writeString(directory.resolve("k.pem"), "")).ensemble().membershipText());
     }
 
     @Test
@@ -280,10 +281,30 @@ class EnsembleConfigTest {
             .startsWith("4 voters survive no more failures than 3 do"));
         assertEquals("server.3 has several addresses, and only the first is used: c:1:2",
             warning("server.1=a:1:2", "server.2=b:1:2", "server.3=c:1:2|d:3:4"));
-        assertEquals("group.N and weight.N are ignored: a view needs a majority of all voters, and every voter has the same weight"
-            + ". No server becomes ready alone, so in Kubernetes the StatefulSet needs podManagementPolicy: Parallel, and its"
-            + " headless Service publishNotReadyAddresses: true; see docs/tasks/clickhouse.md",
-            warning("server.1=a:1:2", "server.2=b:1:2", "server.3=c:1:2", "group.1=1:2:3", "weight.2=5"));
+    }
+
+    @Test
+    void groupsAndWeightsStopTheStartUnlessEveryViewIsAQuorumOfThem() throws Exception {
+        assertTrue(error(THREE, "group.1=1:2:3", "weight.1=10").contains("or set minView=3"));
+        assertTrue(error(THREE, "group.1=1:2:3", "weight.3=0").contains("or set minView=3"));
+        assertTrue(error(THREE, "group.1=1:2", "group.2=3").contains("or set minView=3"));
+        assertTrue(error(THREE, "weight.1=10").contains("remove those lines"));
+        assertTrue(error(THREE, "group.1=1:two").contains("group.1"));
+        assertTrue(error(THREE, "group.1=1:2:3", "weight.1=-1").contains("weight.1"));
+        assertTrue(error(THREE, "group.1=1:2", "group.2=2:3").contains("another group"));
+        assertFalse(error(THREE, "group.1=1:2:3:4:5:6").contains("minView"));
+
+        assertEquals(List.of(), read(THREE, "group.1=1:2:3").warnings());
+        assertEquals(List.of(), read(THREE, "group.1=1:2:3", "weight.1=3", "weight.2=2", "weight.3=2").warnings());
+        assertEquals(List.of(), read(THREE, "group.1=1", "group.2=2", "group.3=3", "weight.1=10").warnings());
+        assertEquals(3, read(THREE, "group.1=1:2:3", "weight.1=10", "minView=3").ensemble().minView());
+    }
+
+    @Test
+    void threeSitesOfThreeNeedViewsOfSix() throws Exception {
+        String[] nine = IntStream.rangeClosed(1, 9).mapToObj(id -> "server." + id + "=zk" + id + ":1:2").toArray(String[]::new);
+        assertTrue(error(nine, "group.1=1:2:3", "group.2=4:5:6", "group.3=7:8:9").contains("or set minView=6"));
+        assertEquals(List.of(), read(nine, "group.1=1:2:3", "group.2=4:5:6", "group.3=7:8:9", "minView=6").warnings());
     }
 
     private String warning(String... lines) throws Exception {
