@@ -26,6 +26,7 @@ class ExposureTest {
         Properties file = new Properties();
         file.setProperty("dataDir", directory.toString());
         file.setProperty("clientPort", "2181");
+        file.setProperty("ssl.clientAuth", "none");
         for (String setting : settings) {
             file.setProperty(setting.substring(0, setting.indexOf('=')), setting.substring(setting.indexOf('=') + 1));
         }

@@ -34,6 +34,7 @@ class AdmissionTest {
         for (String line : lines) {
             settings.setProperty(line.substring(0, line.indexOf('=')), line.substring(line.indexOf('=') + 1));
         }
+        settings.setProperty("ssl.trustStore.location", settings.getProperty("ssl.keyStore.location", ""));
         CommandPages.Failure refusal = Admission.refusal(ServerConfig.of(settings), origin, caller);
         return refusal == null ? 200 : refusal.status();
     }

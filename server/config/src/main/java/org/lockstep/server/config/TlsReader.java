@@ -42,12 +42,22 @@ final class TlsReader {
         } else {
             requireFiles(TlsKeys.CLIENTS, Setting.SECURE_CLIENT_PORT, Integer.toString(port), Setting.KEY_STORE);
         }
-        source.keep(Setting.CLIENT_AUTH, word(Setting.CLIENT_AUTH, "need", "want", "none"));
+        requireClientAuthorities(source.keep(Setting.CLIENT_AUTH, word(Setting.CLIENT_AUTH, "need", "want", "none")));
         read(TlsKeys.CLIENTS);
         source.value(Setting.HANDSHAKES);
         source.keep(Setting.X509_ID_TYPE, word(Setting.X509_ID_TYPE, "subject", "san"));
         CertificateRules.read(source);
         return port != 0;
+    }
+
+    /** Anyone can get a certificate that the JDK's own store trusts, and a certificate also admits to the admin port. */
+    private void requireClientAuthorities(String clientAuth) {
+        boolean hasStore = text(Setting.TRUST_STORE) != null || text(TlsKeys.CLIENTS.acceptingTrust.location()) != null;
+        if (!clientAuth.equals("none") && !hasStore && text(Setting.KEY_STORE) != null && !source.has(Setting.CONTEXT_SUPPLIER.key)) {
+            source.refuse(source.bad(Setting.CLIENT_AUTH.key, clientAuth, "needs " + Setting.TRUST_STORE.key
+                + ", or any certificate from a public CA would be accepted",
+                "name a file with your clients' CA, or set " + Setting.CLIENT_AUTH.key + "=none"));
+        }
     }
 
     /** What the servers of an ensemble speak with each other. */

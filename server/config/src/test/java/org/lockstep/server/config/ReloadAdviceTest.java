@@ -119,7 +119,7 @@ class ReloadAdviceTest {
     @Test
     void theTlsPortComesAndGoesOnlyWithARestart() throws Exception {
         ServerConfig plain = read("clientPort=2181");
-        ServerConfig secure = read("clientPort=2181\nsecureClientPort=2281\nssl.keyStore.location="
+        ServerConfig secure = read("clientPort=2181\nsecureClientPort=2281\nssl.clientAuth=none\nssl.keyStore.location="
                 + Files.writeString(dir.resolve("key.pem"), "-"));
 
         ConfigChange removal = secure.changeTo(plain);

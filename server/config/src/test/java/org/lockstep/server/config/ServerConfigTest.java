@@ -275,10 +275,11 @@ class ServerConfigTest {
     void tls(@TempDir Path dir) throws Exception {
         Path key = write(dir.resolve("key.pem"), "-");
         assertTrue(error("secureClientPort=2281").contains("add ssl.keyStore.location="));
-        assertTrue(error("secureClientPort=2281", "ssl.keyStore.location=/none.pem").contains("cannot be read"));
+        String trust = "ssl.trustStore.location=" + key;
+        assertTrue(error("secureClientPort=2281", "ssl.keyStore.location=/none.pem", trust).contains("cannot be read"));
         Path unnamed = write(dir.resolve("key"), "");
-        assertTrue(error("secureClientPort=2281", "ssl.keyStore.location=" + unnamed).contains("no known file extension"));
-        assertTrue(error("client.portUnification=true", "ssl.keyStore.location=" + key, "ssl.clientAuth=maybe")
+        assertTrue(error("secureClientPort=2281", "ssl.keyStore.location=" + unnamed, trust).contains("no known file extension"));
+        assertTrue(error("client.portUnification=true", "ssl.keyStore.location=" + key, trust, "ssl.clientAuth=maybe")
             .contains("need, want, none"));
         assertNull(read().tls());
 
@@ -293,9 +294,21 @@ class ServerConfigTest {
         assertEquals(List.of("TLSv1.2"), tls.protocols());
         assertFalse(tls.toString().contains("hidden"), tls.toString());
 
-        ServerConfig ofLine = read("clientPort", "server.1=localhost:1:2;;127.0.0.1:2281", "ssl.keyStore.location=" + key);
+        ServerConfig ofLine = read("clientPort", "server.1=localhost:1:2;;127.0.0.1:2281", "ssl.keyStore.location=" + key, trust);
         assertEquals("/127.0.0.1:2281", ofLine.secureBindAddress().toString());
         assertNull(ofLine.bindAddress());
+    }
+
+    @Test
+    void theJdksAuthoritiesNeverVouchForClients(@TempDir Path dir) throws Exception {
+        Path file = write(dir.resolve("key.pem"), "-");
+        String key = "ssl.keyStore.location=" + file;
+        for (String port : List.of("secureClientPort=2281", "client.portUnification=true")) {
+            assertTrue(error(port, key).contains("ssl.trustStore.location"));
+            assertTrue(error(port, key, "ssl.clientAuth=want").contains("ssl.clientAuth=none"));
+            assertNull(read(port, key, "ssl.clientAuth=none").tls().trustStore());
+            assertEquals("PEM", read(port, key, "ssl.server.trustStore.location=" + file).tls().trustStore().type());
+        }
     }
 
     @Test
@@ -424,12 +437,12 @@ class ServerConfigTest {
     @Test
     void theJvmChoosesOcspWhereRevocationIsChecked(@TempDir Path dir) throws Exception {
         String keys = "ssl.keyStore.location=" + write(dir.resolve("key.pem"), "-");
-        assertFalse(read("secureClientPort=2281", keys, "ssl.crl=true").tls().ocsp());
+        assertFalse(read("secureClientPort=2281", "ssl.clientAuth=none", keys, "ssl.crl=true").tls().ocsp());
         Security.setProperty("ocsp.enable", "true");
         try {
-            assertTrue(read("secureClientPort=2281", keys, "ssl.crl=true").tls().ocsp());
-            assertFalse(read("secureClientPort=2281", keys, "ssl.crl=true", "ssl.ocsp=false").tls().ocsp());
-            assertFalse(read("secureClientPort=2281", keys).tls().ocsp());
+            assertTrue(read("secureClientPort=2281", "ssl.clientAuth=none", keys, "ssl.crl=true").tls().ocsp());
+            assertFalse(read("secureClientPort=2281", "ssl.clientAuth=none", keys, "ssl.crl=true", "ssl.ocsp=false").tls().ocsp());
+            assertFalse(read("secureClientPort=2281", "ssl.clientAuth=none", keys).tls().ocsp());
         } finally {
             Security.setProperty("ocsp.enable", "false");
         }
