@@ -1,13 +1,18 @@
 package org.lockstep.compat.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.lockstep.compat.servers.ServerProcess.HOST;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.RevocationServer;
 import io.netty.pkitesting.X509Bundle;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -15,6 +20,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Instant;
+import java.util.List;
 import java.util.Properties;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -31,8 +37,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.wire.FrameSocket;
+import org.lockstep.server.EmbeddedFacts;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.http.AdminServer;
 import org.lockstep.state.acl.DigestAuth;
 import org.lockstep.wire.door.FreePorts;
 
@@ -40,6 +48,7 @@ import org.lockstep.wire.door.FreePorts;
 @Tag("slow")
 class WithdrawnRightsTest {
     private static final String SUPER_DIGEST = "DigestAuthenticationProvider.superDigest";
+    private static final String GUARDED = "/commands/system_properties";
     private static final int TIMEOUT_MILLIS = 600_000;
 
     @TempDir
@@ -180,6 +189,107 @@ class WithdrawnRightsTest {
         awaitClose(ofRetired);
         read(ordinary);
         read(resumed);
+    }
+
+    private void openHttpPorts() throws Exception {
+        AdminServer.open(ServerConfig.of(settings).admin(), new EmbeddedFacts(server), "");
+    }
+
+    private int enableAdminPort() {
+        int port = FreePorts.next();
+        settings.setProperty("admin.enableServer", "true");
+        settings.setProperty("admin.serverAddress", HOST);
+        settings.setProperty("admin.serverPort", Integer.toString(port));
+        return port;
+    }
+
+    private Socket https(SSLContext context, int port) throws IOException {
+        return cleanup.closeLater(context.getSocketFactory().createSocket(HOST, port));
+    }
+
+    /** Asks as a caller on another host, and keeps the connection. Returns 0 if the server has closed it. */
+    private static int status(Socket connection, String path, String headers) {
+        String request = "HEAD " + path + " HTTP/1.1\r\nX-Forwarded-For: proxy\r\n" + headers + "\r\n";
+        try {
+            connection.getOutputStream().write(request.getBytes(UTF_8));
+            List<String> head = new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8))
+                    .lines()
+                    .takeWhile(line -> !line.isEmpty())
+                    .toList();
+            return head.isEmpty() ? 0 : Integer.parseInt(head.getFirst().split(" ")[1]);
+        } catch (IOException | UncheckedIOException closed) {
+            return 0;
+        }
+    }
+
+    @Test
+    void anOpenAdminConnectionLosesTheOldSuperPassword() throws Exception {
+        int port = enableAdminPort();
+        // Without HTTPS, and yet only the super user is admitted.
+        settings.setProperty("admin.openToOtherHosts", "true");
+        settings.setProperty("enforce.auth.enabled", "true");
+        settings.setProperty("enforce.auth.schemes", "ip");
+        settings.setProperty(SUPER_DIGEST, digestOf("super:leaked"));
+        start();
+        openHttpPorts();
+        Socket connection = cleanup.closeLater(new Socket(HOST, port));
+        assertEquals(200, status(connection, GUARDED, "Authorization: digest super:leaked\r\n"));
+
+        reload(SUPER_DIGEST, digestOf("super:new"));
+        for (String path : List.of(GUARDED, "/commands/snapshot?form=state")) {
+            assertEquals(403, status(connection, path, "Authorization: digest super:leaked\r\n"));
+        }
+        assertEquals(200, status(connection, GUARDED, "Authorization: digest super:new\r\n"));
+    }
+
+    /** These ports check their settings every 10 s. */
+    @Tag("release")
+    @Test
+    void theHttpsPortsEndTheRightsOfCertificates() throws Exception {
+        int adminPort = enableAdminPort();
+        int metricsPort = FreePorts.next();
+        TlsKeys keys = new TlsKeys(directory.resolve("keys"));
+        TlsKeys retired = new TlsKeys(directory.resolve("retired"));
+        String keyStore = keys.keyFile("server", keys.server(), "pem").toString();
+        Path trusted = Files.writeString(
+                directory.resolve("trusted.pem"),
+                keys.authority().getCertificatePEM() + retired.authority().getCertificatePEM());
+        for (String prefix : List.of("ssl.", "metricsProvider.ssl.")) {
+            settings.setProperty(prefix + "keyStore.location", keyStore);
+            settings.setProperty(prefix + "trustStore.location", trusted.toString());
+        }
+        settings.remove("clientPort");
+        settings.remove("clientPortAddress");
+        settings.setProperty("secureClientPort", Integer.toString(securePort));
+        settings.setProperty("secureClientPortAddress", HOST);
+        settings.setProperty(
+                "metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider");
+        settings.setProperty("metricsProvider.httpHost", HOST);
+        settings.setProperty("metricsProvider.httpsPort", Integer.toString(metricsPort));
+        start();
+        openHttpPorts();
+        SSLContext ofRetired = contextOf(keys, retired.client("CN=app"));
+        SSLContext ordinary = contextOf(keys, keys.client("CN=app"));
+        Socket retiredAdmin = https(ofRetired, adminPort);
+        Socket retiredScraper = https(ofRetired, metricsPort);
+        Socket admin = https(ordinary, adminPort);
+        Socket scraper = https(ordinary, metricsPort);
+        assertEquals(200, status(retiredAdmin, GUARDED, ""));
+        assertEquals(200, status(retiredScraper, "/metrics", ""));
+
+        Files.writeString(trusted, keys.authority().getCertificatePEM());
+        Await.until("the end of the retired CA's connections", () -> {
+            assertEquals(200, status(admin, GUARDED, ""));
+            assertEquals(200, status(scraper, "/metrics", ""));
+            return status(retiredAdmin, GUARDED, "") + status(retiredScraper, "/metrics", "") == 0;
+        });
+        // That context would resume its TLS sessions.
+        assertNotEquals(200, status(https(ofRetired, adminPort), GUARDED, ""));
+        assertNotEquals(200, status(https(ofRetired, metricsPort), "/metrics", ""));
+
+        reload("ssl.clientAuth", "none");
+        Await.until("certificates admit nobody", () -> status(https(ordinary, adminPort), GUARDED, "") == 403);
+        Await.until("nor on an open connection", () -> status(admin, GUARDED, "") != 200);
     }
 
     @Test

@@ -49,6 +49,10 @@ final class TrustReview {
                     ? Optional.of("it has presented no certificate, which is now required")
                     : Optional.empty();
         }
+        // The client port follows a change of identities by itself.
+        if (stores.config().https() && stores.config().clientAuth() == TlsConfig.ClientAuth.NONE) {
+            return Optional.of("its certificate no longer admits it to this port");
+        }
         if (stores.config().supplier() != null
                 || silentIssuers.contains(chain.getFirst().getIssuerX500Principal())) {
             return Optional.empty();
