@@ -85,7 +85,12 @@ if [[ -n $FORCE ]]; then
     move_quarantined_data "$data"
 fi
 # Otherwise the empty server would wait for the ensemble that it remembers.
-rm -f "$ZOOCFG.members" || echo "Warning: cannot delete $ZOOCFG.members; the server may wait for its previous ensemble." >&2
+members=$ZOOCFG.members
+if [[ -L $members ]]; then
+    members=$(readlink "$members")
+    [[ $members == /* ]] || members=$(dirname "$ZOOCFG")/$members
+fi
+rm -f "$members" || echo "Warning: cannot delete $members; the server may wait for its previous ensemble." >&2
 # shellcheck disable=SC2174  # only these are private, not their parents
 mkdir -p -m 700 "$data" "${log:-$data}" || die 1 "Error: cannot create the directories that $ZOOCFG names."
 touch "$data/initialize" || die 1 "Error: cannot create $data/initialize."

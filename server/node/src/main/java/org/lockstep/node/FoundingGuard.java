@@ -56,7 +56,7 @@ final class FoundingGuard {
     /** Prepares a core that knows no view, before its first tick. */
     void prepare(EnsembleMember core, TrustedAddresses trusted) {
         if (remembered != null) {
-            trusted.add(remembered.addresses()); // they were recorded under the same zoo.cfg
+            trusted.add(remembered.addresses()); // zoo.cfg still lists a server of that ensemble
             core.handle(new Input.Adopt(
                     new Roster(CONTACTS_VERSION, List.of(), remembered.voterIds(), remembered.addresses())));
         }

@@ -387,11 +387,15 @@ final class ServerMembership {
             core.handle(new Input.Adopt(newest));
         }
         guard = null;
-        if (found.decided() == null
-                && found.applied().position().equals(Position.START)
-                && (configured.bootstrapWaitMillis() > 0 || mayOnlyJoin)) {
+        boolean isEmpty = found.decided() == null && found.applied().position().equals(Position.START);
+        if (isEmpty && (configured.bootstrapWaitMillis() > 0 || mayOnlyJoin)) {
             guard = new FoundingGuard(configured, files, joined || mayOnlyJoin);
             guard.prepare(core, trusted);
+        } else if (isEmpty && configured.standalone() && files.remembered() != null) {
+            throw StartRefusedException.foreign("the data directory is empty, but this server belonged to an ensemble,"
+                    + " and a standalone server with TLS or SASL between servers, or with bootstrap.wait=0, cannot"
+                    + " look for it: add the other server.N lines, or delete " + files.rememberedIn()
+                    + " to start with an empty tree");
         }
         return core;
     }

@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.PeerAddress;
@@ -18,7 +19,7 @@ import org.lockstep.ensemble.core.PeerAddress;
 /**
  * The file beside zoo.cfg in which a server remembers its ensemble, for the day when its data directory is lost.
  *
- * <p>The file also records the server list that zoo.cfg had. It no longer applies once that list has been edited,
+ * <p>The file also records the server list that zoo.cfg had. It no longer applies once none of those servers is listed,
  * because the operator may have reused or copied the directory for another ensemble.
  */
 @NullMarked
@@ -31,6 +32,9 @@ public final class MembersFile {
                     + "configured=(?<configured>.*)\\R(?<voters>(?:server\\..*\\R)+)");
     private static final Pattern VOTER =
             Pattern.compile("server\\.(?<id>\\d{1,10})=(?:\\[?(?<host>[^\\[\\]\\s]+)]?:(?<port>\\d{1,5}))?");
+
+    /** Says nothing about the host, so the lists of two ensembles can share it. */
+    private static final Pattern WILDCARD = Pattern.compile(".*@\\[?[0.:]*]?:\\d+");
 
     private final Path zooCfg;
     private final Path path;
@@ -51,11 +55,20 @@ public final class MembersFile {
     /** @param configured the servers that zoo.cfg lists */
     MembersFile(Path zooCfg, List<EnsembleServer> configured) {
         this.zooCfg = zooCfg;
-        path = zooCfg.toAbsolutePath().resolveSibling(zooCfg.getFileName() + ".members");
+        path = followLink(zooCfg.toAbsolutePath().resolveSibling(zooCfg.getFileName() + ".members"));
         configuredList = configured.stream()
                 .filter(server -> !server.addresses().isEmpty())
                 .map(server -> server.id() + "@" + server.peerAddress())
                 .collect(Collectors.joining(","));
+    }
+
+    /** The Debian package links the file to a directory that the service may write. The target may not exist yet. */
+    private static Path followLink(Path file) {
+        try {
+            return file.resolveSibling(Files.readSymbolicLink(file));
+        } catch (IOException noLink) {
+            return file;
+        }
     }
 
     public Path zooCfg() {
@@ -66,7 +79,7 @@ public final class MembersFile {
         return path;
     }
 
-    /** Returns null if there is no file, or zoo.cfg lists other servers than when it was written. */
+    /** Returns null if there is no file, or zoo.cfg lists none of the servers that it did then. */
     public @Nullable Members read() throws IOException {
         String text;
         try {
@@ -75,7 +88,7 @@ public final class MembersFile {
             return null;
         }
         Matcher content = match(CONTENT, text);
-        if (!content.group("configured").equals(configuredList)) {
+        if (!sharesAServer(content.group("configured"))) {
             return null;
         }
         List<Integer> voterIds = new ArrayList<>();
@@ -89,6 +102,14 @@ public final class MembersFile {
             }
         }
         return new Members(UUID.fromString(content.group("ensemble")), voterIds, addresses);
+    }
+
+    private boolean sharesAServer(String earlierList) {
+        List<String> earlier = List.of(earlierList.split(","));
+        return earlierList.equals(configuredList)
+                || Stream.of(configuredList.split(","))
+                        .anyMatch(server -> earlier.contains(server)
+                                && !WILDCARD.matcher(server).matches());
     }
 
     private static Matcher match(Pattern pattern, String text) throws IOException {

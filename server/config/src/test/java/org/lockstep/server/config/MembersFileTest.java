@@ -28,7 +28,7 @@ class MembersFileTest {
     }
 
     @Test
-    void itAppliesUntilTheServerListIsEdited() throws Exception {
+    void itAppliesUntilTheServerListIsReplaced() throws Exception {
         MembersFile file = besideConfigWith("server.1=zk1:2888:3888");
         assertNull(file.read());
         Files.writeString(file.path(), file.text(MEMBERS));
@@ -38,6 +38,24 @@ class MembersFileTest {
                 MEMBERS,
                 besideConfigWith("server.1=zk1:2888:3888:participant;2182").read());
         assertNull(besideConfigWith("server.1=staging1:2888:3888").read());
+    }
+
+    @Test
+    void anEditThatKeepsAServerKeepsTheEnsemble() throws Exception {
+        MembersFile file = besideConfigWith("server.1=0.0.0.0:2888:3888,server.2=zk2:2888:3888");
+        Files.writeString(file.path(), file.text(MEMBERS));
+
+        assertEquals(MEMBERS, besideConfigWith("server.2=zk2:2888:3888").read());
+        assertNull(besideConfigWith("server.1=0.0.0.0:2888:3888,server.2=staging2:2888:3888")
+                .read());
+    }
+
+    @Test
+    void aLinkLeadsOutOfAReadOnlyDirectory() throws Exception {
+        Files.createSymbolicLink(dir.resolve("zoo.cfg.members"), Path.of("state/members"));
+        assertEquals(
+                dir.resolve("state/members"),
+                besideConfigWith("server.1=zk1:2888:3888").path());
     }
 
     @Test

@@ -196,4 +196,31 @@ class EmptyDiskTest {
             assertEquals(List.of(), ensemble.failures);
         }
     }
+
+    @Test
+    void aShortenedListDoesNotLetAnEmptyServerFoundAnEnsemble() throws Exception {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3).with("bootstrap.wait", SHORT_WAIT);
+                LogLines log = new LogLines()) {
+            ensemble.form();
+            ensemble.create(1, "/old");
+            stopAndWipe(ensemble, 1);
+            ensemble.stop(2);
+            ensemble.stop(3);
+
+            ensemble.listing(1, 1).start(1);
+            assertRefusesClients(ensemble, 1);
+            assertTrue(log.has("delete " + membersFile(ensemble, 1)));
+            ensemble.stop(1);
+
+            // A standalone server does not load these keys, so it cannot look for the others.
+            ensemble.with(1, "sslQuorum", "true");
+            Exception refusal = assertThrows(Exception.class, () -> ensemble.start(1));
+            assertTrue(refusal.getMessage().contains("delete " + membersFile(ensemble, 1)), refusal::toString);
+
+            ensemble.with(1, "sslQuorum", "false").start(1);
+            ensemble.start(2);
+            ensemble.start(3);
+            assertTrue(ensemble.has(1, "/old"));
+        }
+    }
 }
