@@ -29,6 +29,7 @@ import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.restart.RestartService;
+import org.lockstep.server.storage.DirectoryModes;
 import org.lockstep.server.storage.FileWatch;
 import org.lockstep.server.storage.LmdbStorage;
 import org.lockstep.server.storage.LmdbStoredState;
@@ -225,6 +226,7 @@ final class ServerPlatform implements Platform {
         closer.add(new RestartService(config.dataDir(), service.replica(), this::ask));
         serving = true;
         if (isFirstOpening) {
+            DirectoryModes.restrict(config);
             new LeftoverZooKeeperFiles(config).rememberAndWarn();
         }
         Consumer<Throwable> fail =

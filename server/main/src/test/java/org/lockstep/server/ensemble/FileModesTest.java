@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.files.DirectoryLock;
@@ -37,6 +38,36 @@ class FileModesTest {
             assertTrue(Files.exists(dataDir.resolve("lockstep-3/state.manifest")));
             assertEquals(List.of(), sharedFilesIn(dataDir));
             assertEquals(List.of(), sharedFilesIn(logDir));
+        }
+    }
+
+    @Test
+    void theDirectoriesOfAnEarlierReleaseBecomeTheOwnersAlone() throws Exception {
+        Path logDir = temp.resolve("log");
+        try (EmbeddedEnsemble server = new EmbeddedEnsemble(temp, "durable", 1).listing(1)) {
+            server.with("dataLogDir", logDir.toString()).start(1);
+            server.create(1, "/secret");
+            server.stop(1);
+            Path dataDir = server.dataDir(1);
+            List<Path> own = List.of(
+                    dataDir.resolve("lockstep-3"),
+                    logDir.resolve("lockstep-3"),
+                    dataDir.resolve("damaged-20260101-120000"),
+                    logDir.resolve("other-history-20260101-120000"));
+            List<Path> others = List.of(dataDir, dataDir.resolve("version-2"), dataDir.resolve("server-logs"));
+            for (Path directory : Stream.concat(own.stream(), others.stream()).toList()) {
+                Files.createDirectories(directory);
+                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+            }
+
+            server.start(1);
+            assertTrue(server.has(1, "/secret"));
+            for (Path directory : own) {
+                assertEquals("rwx------", modeOf(directory), directory::toString);
+            }
+            for (Path directory : others) {
+                assertEquals("rwxr-xr-x", modeOf(directory), directory::toString);
+            }
         }
     }
 
