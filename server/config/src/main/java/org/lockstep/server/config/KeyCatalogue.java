@@ -19,7 +19,7 @@ final class KeyCatalogue {
         "group.", "weight.", "quorumListenOnAllIPs", "peerType", "syncEnabled", "autopurge.", "snapCount", "snapSizeLimitInKb",
         "txnLogSizeLimitInKb", "preAllocSize", "commitLogCount", "snapshotSizeFactor", "maxResponseCacheSize",
         "maxGetChildrenResponseCacheSize", "flushDelay", "maxWriteQueuePollTime", "maxBatchSize",
-        "enableEagerACLCheck", "digest.enabled", "closeSessionTxn.enabled", "serializeLastProcessedZxid.enabled",
+        "enableEagerACLCheck", "closeSessionTxn.enabled", "serializeLastProcessedZxid.enabled",
         "snapshot.", "nio.", "commitProcessor.", "tcpKeepAlive",
         "cnxTimeout", "quorumCnxnTimeoutMs", "fastleader.", "leader.", "observer.", "learner.",
         "multiAddress.", "watchManagerName", "jvm.pause.", "netty.", "messageTracker.", "pathStats.",

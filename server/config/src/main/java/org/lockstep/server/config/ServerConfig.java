@@ -656,6 +656,10 @@ public final class ServerConfig {
         return (Boolean) values.get(Setting.TRUST_EMPTY_SNAPSHOT);
     }
 
+    public boolean checksZooKeepersDigest() {
+        return (Boolean) values.get(Setting.CHECK_ZOOKEEPERS_DIGEST);
+    }
+
     /** True when the four-letter word {@code word} may be answered. {@code srvr} and {@code admn} always may. */
     public boolean fourLetterWordEnabled(String word) {
         List<String> list = texts(Setting.FOUR_LETTER_WORDS);

@@ -45,6 +45,8 @@ public enum Setting {
         "`false`: an [empty server](disks.md#empty-servers) starts a new tree only if `dataDir` has a file named `initialize`"),
     TRUST_EMPTY_SNAPSHOT(DATA, "snapshot.trust.empty", isTrue(), "false", RESTART,
         "Let a [takeover](../tasks/migration.md) use ZooKeeper's logs without a snapshot, even if they begin in a later epoch"),
+    CHECK_ZOOKEEPERS_DIGEST(DATA, "digest.enabled", isTrue(), "true", RESTART,
+        "Refuse a [takeover](../tasks/migration.md) if the tree does not match the digest that ZooKeeper recorded"),
 
     DISK_RESERVE_BYTES(DATA, "diskReserveBytes", bytes(0, BYTES_MAX), "64m", AT_ONCE,
         "Free space below which a disk is [low](disks.md#low-disk-space). Unset, it is a sixteenth of the volume,"
@@ -133,7 +135,8 @@ public enum Setting {
     KEY_STORE_PASSWORD(TLS, "ssl.keyStore.password", text("a password"), "–", AT_ONCE, "Key store password"),
     KEY_STORE_PASSWORD_PATH(TLS, "ssl.keyStore.passwordPath", text("a file"), "–", AT_ONCE,
         "File containing the key store password"),
-    TRUST_STORE(TLS, "ssl.trustStore.location", text("a file"), "the JDK's", AT_ONCE, "CA certificates used to verify clients"),
+    TRUST_STORE(TLS, "ssl.trustStore.location", text("a file"), "the JDK's", AT_ONCE,
+        "CA certificates used to verify clients. Required unless `ssl.clientAuth=none`"),
     TRUST_STORE_TYPE(TLS, "ssl.trustStore.type", text("PEM, JKS, PKCS12, BCFKS"), "by extension", AT_ONCE,
         "Trust store format"),
     TRUST_STORE_PASSWORD(TLS, "ssl.trustStore.password", text("a password"), "–", AT_ONCE,

@@ -104,11 +104,11 @@ public final class ZooKeeperTakeover {
         return ZooKeeperData.read(dataDir, dataLogDir, config.trustsEmptySnapshot(), dataDir, Progress.lines(LOG::info));
     }
 
-    private static void checkDigest(ZooKeeperData data) {
-        // ZooKeeper itself would start all the same, with the same tree.
-        if (data.hasDigest() && !data.isDigestEqual()) {
-            LOG.warn("The digest of ZooKeeper's data tree does not match the digest that ZooKeeper recorded: its "
-                    + "servers may have diverged");
+    private void checkDigest(ZooKeeperData data) {
+        if (config.checksZooKeepersDigest() && data.hasDigest() && !data.isDigestEqual()) {
+            throw new ZooKeeperDataException("the tree in " + dataDir + " does not match the digest that ZooKeeper recorded, so its servers "
+                    + "may have diverged; nothing was changed. Replace version-2 with the newest one of the other servers, or set "
+                    + "digest.enabled=false to take over this tree as it is");
         }
     }
 

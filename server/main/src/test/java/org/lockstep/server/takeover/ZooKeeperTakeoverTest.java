@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.zip.Adler32;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -226,6 +227,24 @@ class ZooKeeperTakeoverTest {
         Files.delete(record);
         Files.move(dataDir.resolve("version-2/snapshot." + Long.toHexString(zxid)), dataDir.resolve("version-2/snapshot.1"));
         assertRefusesAndNamesTheRestoreCommand(dataDir);
+    }
+
+    @Test
+    void aTreeWithAWrongDigestIsServedOnlyOnRequest() throws Exception {
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(snapshot()));
+        int seal = bytes.limit() - Long.BYTES - Integer.BYTES - "/".length(); // the digest ends here
+        bytes.putLong(seal - Long.BYTES, bytes.getLong(seal - Long.BYTES) + 1);
+        Adler32 checksum = new Adler32();
+        checksum.update(bytes.array(), 0, seal);
+        Files.write(snapshot(), bytes.putLong(seal, checksum.getValue()).array());
+
+        StartException why = assertThrows(StartException.class, () -> start(dataDir).close());
+        assertEquals(ExitCode.DATA_DAMAGED, why.exitCode());
+        assertTrue(why.getMessage().contains("digest.enabled=false"), why.getMessage());
+        assertTrue(Files.notExists(dataDir.resolve("lockstep-3")));
+        try (LockstepServer server = LockstepServer.start(TestServer.config(dataDir, "digest.enabled", "false"))) {
+            assertTrue(server.lastZxid() > zxid);
+        }
     }
 
     @Test
