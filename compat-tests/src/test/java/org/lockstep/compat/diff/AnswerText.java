@@ -50,7 +50,7 @@ final class AnswerText {
     /** A watch event. */
     String event(byte[] frame) {
         return render(frame, () -> {
-            header();
+            header(OpCode.NOTIFICATION);
             out.append(" event type=").append(in.readInt()).append(" state=").append(in.readInt()).append(" path=");
             string();
         });
@@ -59,7 +59,7 @@ final class AnswerText {
     /** The reply to {@code request}. */
     String reply(Request request, byte[] frame) {
         return render(frame, () -> {
-            int err = header();
+            int err = header(request.opcode());
             if (err != 0 && KnownDifferences.bodyOfFailureIsIgnored(request.opcode())) {
                 in.wrap(frame, frame.length, 0);
             } else if (in.remaining() > 0) {
@@ -119,8 +119,10 @@ final class AnswerText {
         return out.toString();
     }
 
-    private int header() throws MalformedRecordException {
-        out.append("xid=").append(in.readInt()).append(" zxid=").append(names.zxid(in.readLong()));
+    private int header(int opcode) throws MalformedRecordException {
+        int xid = in.readInt();
+        long zxid = in.readLong();
+        out.append("xid=").append(xid).append(" zxid=").append(KnownDifferences.zxidIsIgnored(opcode) ? "any" : names.zxid(zxid));
         int err = in.readInt();
         out.append(" err=").append(err);
         return err;

@@ -19,6 +19,7 @@ import org.lockstep.wire.OpCode;
  *   <li>Paths with surrogates, which no node can have, come back as UTF-8. ZooKeeper writes each surrogate as three bytes.
  *       Programs use them only where they are not echoed.
  *   <li>The reply to a multiRead that fails as a whole has no body; see {@link #bodyOfFailureIsIgnored}.
+ *   <li>The reply to a setWatches has the client's zxid, not the server's; see {@link #zxidIsIgnored}.
  *   <li>The approximate data size is exact, that of ZooKeeper drifts with each quota; see {@link #dataSizeDrifts}.
  *   <li>Within a multi, each operation is checked against hard quotas as the ones before it have left them; so are pipelined
  *       requests. ZooKeeper checks against what has been applied by then. Programs with hard quotas send one write at a time.
@@ -26,6 +27,11 @@ import org.lockstep.wire.OpCode;
  */
 final class KnownDifferences {
     private KnownDifferences() {}
+
+    /** With the server's zxid, a client that is cut off between two of these requests would miss events. */
+    static boolean zxidIsIgnored(int opcode) {
+        return opcode == OpCode.SET_WATCHES || opcode == OpCode.SET_WATCHES2;
+    }
 
     /** ZooKeeper sends what it had of a multiRead behind an error; no client reads it. */
     static boolean bodyOfFailureIsIgnored(int opcode) {

@@ -138,7 +138,7 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
      * replies advanced that zxid, a cut between two of them would lose the events of the second.
      */
     static long replyZxid(Request request, StateMachine state) {
-        return request.connection.getsReplays ? Math.min(relativeZxid(request), state.lastZxid()) : state.lastZxid();
+        return Math.min(relativeZxid(request), state.lastZxid());
     }
 
     static boolean isSetWatches(Request request) {
@@ -157,12 +157,12 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
         }
         Connection connection = request.connection;
         // A kept connection has seen no disconnect, so it needs its events whatever the setting is.
-        connection.getsReplays = state.journal().isEnabled() && (request.silent || isOn.getAsBoolean());
+        boolean getsReplays = state.journal().isEnabled() && (request.silent || isOn.getAsBoolean());
         EventReceipts receipts = connection.receipts;
         if (receipts == null) {
             return Outcome.NEXT; // it has no persistent watch
         }
-        if (connection.getsReplays && request.previous() != null) {
+        if (getsReplays && request.previous() != null) {
             return Outcome.NOT_YET; // an earlier request's reply would overtake the events that the replay holds back
         }
         EventReplay replay;
@@ -171,7 +171,7 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
         } catch (MalformedRecordException e) {
             return Outcome.NEXT; // the read stage sends the error
         }
-        if (!connection.getsReplays) {
+        if (!getsReplays) {
             if (replay.hasWatches() && replay.afterZxid() < state.lastZxid()) {
                 gaps.countWithoutReplay();
                 if (request.silent) { // a write has passed it in an earlier stage

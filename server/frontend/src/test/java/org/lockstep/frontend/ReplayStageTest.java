@@ -205,12 +205,12 @@ class ReplayStageTest {
     }
 
     @Test
-    void withoutAJournalTheReplyIsZooKeepersAndTheGapIsCounted() throws Exception {
+    void withoutAJournalNoEventComesAndTheGapIsCounted() throws Exception {
         setJournalBytes(0);
         long zxid = writer.lastZxid;
         writer.create("/a/b", 0);
         setWatches(zxid, List.of(), List.of("/a"));
-        assertEquals(List.of(writer.lastZxid), zxidsUpToReply());
+        assertEquals(List.of(zxid), zxidsUpToReply());
         assertEquals(1, counter("gaps"));
     }
 
@@ -256,12 +256,25 @@ class ReplayStageTest {
         long zxid = writer.lastZxid;
         writer.create("/a/b", 0);
         setWatches(zxid, List.of(), List.of("/a"));
-        assertEquals(List.of(writer.lastZxid), zxidsUpToReply());
+        assertEquals(List.of(zxid), zxidsUpToReply());
 
         setRestoringWatches(true);
         setWatches(zxid, List.of(), List.of("/a"));
         Frame event = listener.answer();
         assertEquals(List.of(RawClient.EVENT_XID, writer.lastZxid), List.of(event.xid(), event.zxid()));
+    }
+
+    @Test
+    void withReplayOffACutBetweenTwoRequestsLosesNoEvent() throws Exception {
+        server.setEventReplay(false, false);
+        long seen = writer.lastZxid;
+        writer.call(OpCode.SET_DATA, RawClient.setBody("/a", "new"));
+        setWatches(seen, List.of("/"), List.of());
+        seen = zxidsUpToReply().getLast();
+
+        // The second request was lost, so the client sends it with the zxid of that reply.
+        setWatches(seen, List.of("/a"), List.of());
+        assertEquals(RawClient.EVENT_XID, listener.answer().xid());
     }
 
     @Test

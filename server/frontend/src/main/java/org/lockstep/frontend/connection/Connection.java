@@ -68,8 +68,6 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     public int flags;
     /** Set while the server itself passes in a request, which is then {@link Request#silent}. */
     public boolean restoringWatches;
-    /** Whether its last {@code setWatches} came while missed events could be replayed. */
-    public boolean getsReplays;
     /** Null until it has asked for a persistent watch. */
     public @Nullable EventReceipts receipts;
 
