@@ -12,12 +12,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.StatsTrack;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.cli.SetQuotaCommand;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.DeleteRequest;
@@ -149,49 +153,89 @@ class AdvisoriesTest {
     /** CVE-2026-100300. */
     @Test
     void malformedQuotasStopNeitherTheServerNorItsNextStart(@TempDir Path directory) throws Exception {
-        List<String> texts = Arrays.asList(
+        byte[] valid = "count=1,bytes=1=;countHardLimit=1".getBytes(UTF_8);
+        List<String> malformed = Arrays.asList(
                 null,
-                "",
                 "junk",
                 "=",
                 "count",
                 "count=,bytes=x",
                 ",;=;",
                 "count=99999999999999999999",
-                "9".repeat(100_000));
+                "9".repeat(100_000),
+                "count=1" + ";other=1".repeat(40));
         ServerOptions options = InProcessServer.embed(new ServerOptions(directory).set("enforceQuota", "true"));
-        List<String> limited = new ArrayList<>();
         try (ServerProcess server = new LockstepProcess(options).start()) {
             ZooKeeper client = connect(server);
             create(client, "/zookeeper/quota-like", null);
-            for (String parent : List.of("/zookeeper", "/zookeeper/quota", "/zookeeper/quota-like")) {
-                createQuotaNodes(client, parent, "count=1,bytes=1=;countHardLimit=1".getBytes(UTF_8));
+            for (String parent : List.of("/zookeeper", "/zookeeper/quota-like")) {
+                createQuotaNodes(client, parent, valid);
                 client.delete(parent + "/zookeeper_limits", -1);
                 create(client, parent + "/zookeeper_limits", null);
             }
-            for (String text : texts) {
-                byte[] data = text == null ? null : text.getBytes(UTF_8);
-                String path = "/app" + limited.size();
-                limited.add(path);
-                create(client, path, null);
-                create(client, "/zookeeper/quota" + path, null);
-                createQuotaNodes(client, "/zookeeper/quota" + path, data);
-                client.setData("/zookeeper/quota" + path + "/zookeeper_stats", data, -1);
-                create(client, path + "/before", new byte[10]);
+            create(client, "/app", null);
+            create(client, "/zookeeper/quota/app", null);
+            for (String name : List.of("/zookeeper_limits", "/zookeeper_stats")) {
+                assertBadQuota(client, Op.create("/zookeeper/quota" + name, valid, OPEN_ACL_UNSAFE, 0));
+                String path = "/zookeeper/quota/app" + name;
+                for (String text : malformed) {
+                    assertBadQuota(client, Op.create(path, bytesOf(text), OPEN_ACL_UNSAFE, 0));
+                }
+                create(client, path, new byte[0]);
+                for (String text : malformed) {
+                    assertBadQuota(client, Op.setData(path, bytesOf(text), -1));
+                }
             }
+            create(client, "/app/before", new byte[10]);
             client.close();
 
             server.stop();
             server.start();
 
             client = connect(server);
-            for (String path : limited) {
-                create(client, path + "/after", new byte[10]);
-                Stat stat = client.setData(path, new byte[10], -1);
-                assertEquals(2, stat.getNumChildren());
-            }
+            create(client, "/app/after", new byte[10]);
+            Stat stat = client.setData("/app", new byte[10], -1);
+            assertEquals(2, stat.getNumChildren());
             client.close();
             assertTrue(server.errors().isEmpty(), server::logTail);
+        }
+    }
+
+    private static byte[] bytesOf(String text) {
+        return text == null ? null : text.getBytes(UTF_8);
+    }
+
+    private static void assertBadQuota(ZooKeeper client, Op write) {
+        assertThrows(KeeperException.BadArgumentsException.class, () -> client.multi(List.of(write)));
+    }
+
+    @Test
+    void aQuotaIsAcceptedIfZooKeeperAcceptsIt(@TempDir Path directory) throws Exception {
+        List<String> parts = List.of("count", "bytes=", "=", "=", ",", ";", "1", "-1", "x", " ", "count=7");
+        Random random = new Random(1);
+        try (ServerProcess server = new LockstepProcess(InProcessServer.embed(new ServerOptions(directory))).start()) {
+            ZooKeeper client = connect(server);
+            for (int i = 0; i < 1000; i++) {
+                String text = random.ints(random.nextInt(5), 0, parts.size())
+                        .mapToObj(parts::get)
+                        .collect(Collectors.joining());
+                KeeperException answer = assertThrows(
+                        KeeperException.class,
+                        () -> client.setData("/zookeeper/quota/none/zookeeper_limits", bytesOf(text), -1));
+                assertEquals(
+                        StatsTrack.isValidStatsData(bytesOf(text)) ? Code.NONODE : Code.BADARGUMENTS,
+                        answer.code(),
+                        text);
+            }
+
+            // A setquota that was cut off has left only its first znode. The next one must not report success.
+            create(client, "/app", null);
+            create(client, "/zookeeper/quota/app", null);
+            create(client, "/zookeeper/quota/app/zookeeper_limits", bytesOf("count=5,bytes=-1"));
+            assertThrows(
+                    KeeperException.NoNodeException.class,
+                    () -> SetQuotaCommand.createQuota(client, "/app", new StatsTrack("count=5,bytes=-1")));
+            client.close();
         }
     }
 

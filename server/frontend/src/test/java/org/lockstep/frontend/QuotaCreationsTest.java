@@ -8,7 +8,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lockstep.wire.ErrorCode;
+import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.Perms;
 import org.lockstep.wire.door.Refusal;
 
 /** Quotas are made one at a time, and other requests are served meanwhile. */
@@ -39,7 +41,8 @@ class QuotaCreationsTest {
     }
 
     private void askForQuota(RawClient from, int number) throws IOException {
-        from.ask(OpCode.CREATE, RawClient.createBody(QUOTA + "/q" + number + STATS, 0));
+        from.ask(OpCode.CREATE, new JuteWriter().writeString(QUOTA + "/q" + number + STATS).writeString("count=0,bytes=0")
+                .writeInt(1).writeInt(Perms.ALL).writeString("world").writeString("anyone").writeInt(0));
     }
 
     @Test

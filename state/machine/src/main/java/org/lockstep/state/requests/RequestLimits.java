@@ -2,6 +2,7 @@ package org.lockstep.state.requests;
 
 import java.util.function.LongSupplier;
 import org.lockstep.state.HeapShare;
+import org.lockstep.state.Node;
 import org.lockstep.state.StateBase;
 import org.lockstep.state.WriteRecord;
 import org.lockstep.state.acl.Identities;
@@ -10,6 +11,7 @@ import org.lockstep.state.migration.MigrationRequest;
 import org.lockstep.state.sessions.DiskLevel;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.state.tree.NodeStore;
+import org.lockstep.state.tree.QuotaRecord;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteReader;
 import org.lockstep.wire.MalformedRecordException;
@@ -188,12 +190,27 @@ public final class RequestLimits {
             return refuse(ErrorCode.SYSTEM_ERROR, "a server has too little free disk space for a multi of more than "
                     + maxChanges() + " operations; send smaller ones, or free up disk space");
         }
+        if (writesQuotaText() && !isValidQuota()) {
+            return refuse(ErrorCode.BAD_ARGUMENTS, "its quota is malformed, longer than " + Node.QUOTA_TEXT_BYTES_MAX
+                    + " bytes, or for the root; use setquota on a znode below the root");
+        }
         return switch (record.operation().effect()) {
             case CREATE -> growthRefused ? createOnLowDisk() : create();
             case SET_ACL -> growthRefused ? refuseGrowth() : acl();
             case SET_DATA -> growthRefused ? setDataOnLowDisk() : ErrorCode.OK;
             case DELETE, DELETE_SUBTREE, NONE -> ErrorCode.OK;
         };
+    }
+
+    private boolean writesQuotaText() {
+        return record.operation().has(WriteOperation.Field.DATA) && !CreateFlags.isSequential(record.flags()) && isBelowQuota()
+                && (pathEndsWith(NodeStore.LIMITS_NAME) || pathEndsWith(NodeStore.STATS_NAME))
+                && record.buffer()[record.pathStart() + NodeStore.QUOTA_ROOT.length()] == '/';
+    }
+
+    /** The state machine stores any other, and ignores it, because old log entries must keep their meaning. */
+    private boolean isValidQuota() {
+        return record.decodePath().lastIndexOf('/') > NodeStore.QUOTA_ROOT.length() && QuotaRecord.isValid(record.copyData());
     }
 
     private long maxChanges() {

@@ -3,6 +3,7 @@ package org.lockstep.state.tree;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.lockstep.state.Node;
 
 /**
@@ -28,6 +29,27 @@ public final class QuotaRecord {
                 int end = pair.indexOf('=', equals + 1);
                 set(pair.substring(0, equals), pair.substring(equals + 1, end < 0 ? pair.length() : end));
             }
+        }
+    }
+
+    /** Whether ZooKeeper would accept this as a quota node's data, and all of it counts here. */
+    public static boolean isValid(byte[] text) {
+        if (text == null || text.length > Node.QUOTA_TEXT_BYTES_MAX) {
+            return false;
+        }
+        return text.length == 0 || Stream.of(new String(text, StandardCharsets.UTF_8).split("[,;]+")).allMatch(QuotaRecord::isValidPair);
+    }
+
+    private static boolean isValidPair(String pair) {
+        String[] parts = pair.split("=");
+        if (parts.length < 2 || parts[0].isEmpty()) {
+            return false;
+        }
+        try {
+            Long.parseLong(parts[1].isEmpty() ? "-1" : parts[1]);
+            return true;
+        } catch (NumberFormatException e) {
+            return false;
         }
     }
 
