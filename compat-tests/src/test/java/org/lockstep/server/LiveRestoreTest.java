@@ -4,6 +4,7 @@ import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -188,7 +190,7 @@ class LiveRestoreTest implements Facts {
     }
 
     @Test
-    void aServerInUseGetsVersionsAndTimesButKeepsHigherCounters() throws Exception {
+    void aServerInUseGetsTheDataButLowersNoVersionOrCounter() throws Exception {
         String surplus = create("/queue/item-", CreateMode.PERSISTENT_SEQUENTIAL);
         create(surplus + "/below", CreateMode.PERSISTENT);
         create("/locks", CreateMode.PERSISTENT);
@@ -199,11 +201,29 @@ class LiveRestoreTest implements Facts {
         Stat expected = backedUp.get("/config");
         Stat found = client.exists("/config", false);
         assertTrue(found.getMzxid() > seen, "a client that reconnects must notice the change");
-        found.setMzxid(expected.getMzxid());
-        assertEquals(expected, found);
+        assertEquals(expected.getDataLength(), found.getDataLength());
+        for (int stale : List.of(expected.getVersion(), expected.getVersion() + 1)) {
+            assertThrows(KeeperException.BadVersionException.class, () -> client.setData("/config", null, stale));
+        }
         assertNull(client.exists(surplus, false));
         assertNotNull(client.exists("/locks/a/held", false));
         assertEquals(6, enqueue());
+    }
+
+    @Test
+    void aServerInUseGetsHigherVersionsAndTheStatsOfMissingZnodes() throws Exception {
+        client.delete("/config", -1);
+        create("/config", CreateMode.PERSISTENT);
+        for (int i = 0; i < 3; i++) {
+            client.setACL("/config", OPEN_ACL_UNSAFE, -1);
+        }
+        String item = "/queue/item-0000000003";
+        client.delete(item, -1);
+        restoreOverHttp();
+
+        Stat found = client.exists("/config", false);
+        assertEquals(List.of(2, 3), List.of(found.getVersion(), found.getAversion()));
+        assertEquals(backedUp.get(item).getCtime(), client.exists(item, false).getCtime());
     }
 
     @Test
@@ -272,7 +292,7 @@ class LiveRestoreTest implements Facts {
     @Test
     void theSummaryNamesWhatWasLeftOut() throws Exception {
         create("/zookeeper/quota/queue", CreateMode.PERSISTENT);
-        create("/zookeeper/quota/queue/zookeeper_limits", CreateMode.PERSISTENT);
+        client.create("/zookeeper/quota/queue/zookeeper_limits", new byte[0], OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         takeSnapshot();
         String summary = restoreAsAClient(address(), "/");
         assertTrue(summary.matches(".*versions and times were not restored.*quotas were not restored.*"), summary);

@@ -114,7 +114,7 @@ class RestoreCommandTest {
             assertTrue(snapshot.length > 300_000, "larger than what other requests may be: " + snapshot.length);
 
             ZKUtil.deleteRecursive(client, "/app/acls");
-            client.setData("/app/empty", null, -1);
+            int versionInBackup = client.setData("/app/empty", null, -1).getVersion() - 1;
             client.create("/since", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             client.create("/since/mine", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             client.create("/alive", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
@@ -134,6 +134,10 @@ class RestoreCommandTest {
             assertNotNull(client.exists("/alive", false));
             assertEquals(session, client.getSessionId());
             client.delete("/alive", -1);
+            Stat changed = client.exists("/app/empty", false);
+            assertEquals(versionInBackup + 2, changed.getVersion(), "one write, and the one that undid it");
+            before.put("/app/empty", before.get("/app/empty").replaceFirst("\\[[^\\[]*$", "") + List.of(changed.getVersion(),
+                    changed.getAversion(), changed.getCtime(), changed.getMtime()));
             for (ZooKeeper each : clients) {
                 assertEquals(before, tree(each));
             }

@@ -127,11 +127,12 @@ final class SubtreeRestore implements AutoCloseable {
             throw new ZooKeeperDataException("the backup has no znode " + top + " that can be restored");
         }
         try (Znodes connected = connecting.connect();
-                ScratchFile lists = new ScratchFile(ScratchFile.defaultDirectory(), space::beforeTemporaryWrite)) {
+                ScratchFile lists = new ScratchFile(ScratchFile.defaultDirectory(), space::beforeTemporaryWrite);
+                ScratchFile createdPaths = new ScratchFile(ScratchFile.defaultDirectory(), space::beforeTemporaryWrite)) {
             znodes = connected;
             rehearsal = isDryRun && connected instanceof Rehearsal.Server server ? new Rehearsal(server) : null;
             space.beforeFirstChange(() -> estimateGrowth(path -> null), () -> estimateGrowth(znodes::find));
-            restore(lists);
+            restore(lists, new PathList(createdPaths));
         }
     }
 
@@ -191,8 +192,8 @@ final class SubtreeRestore implements AutoCloseable {
     }
 
     /**
-     * Versions go back only with the whole tree. A subtree is restored beside running applications, whose conditional writes and
-     * caches rely on never seeing one version with two values.
+     * Versions are restored only with the whole tree, and never lowered: the conditional writes and caches of running applications
+     * rely on never seeing one version with two values.
      */
     private RestoredStat.Scope chooseScope() {
         if (!isWholeTree()) {
@@ -211,7 +212,7 @@ final class SubtreeRestore implements AutoCloseable {
         return SEQUENTIAL.matcher(path).matches();
     }
 
-    private void restore(ScratchFile lists) {
+    private void restore(ScratchFile lists, PathList created) {
         RestoredStat.Scope scope = chooseScope();
         if (!isUndelete) {
             progress.begin("looking for surplus znodes", backup.nodes.count());
@@ -219,7 +220,12 @@ final class SubtreeRestore implements AutoCloseable {
             progress.end();
         }
         PathList otherAcls = new PathList(lists); // they come last: who may not change one may still write the rest
-        forEach(isDryRun ? "comparing znodes" : "restoring znodes", (path, node) -> compare(path, backup.nodes.load(node), otherAcls));
+        forEach(isDryRun ? "comparing znodes" : "restoring znodes", (path, node) -> {
+            boolean wasMissing = compare(path, backup.nodes.load(node), otherAcls);
+            if (wasMissing && !isDryRun && scope == RestoredStat.Scope.VERSIONS) {
+                created.add(path);
+            }
+        });
         changes.send();
         if (isDryRun) {
             rehearse(check -> counterProblem = check.finish());
@@ -228,7 +234,7 @@ final class SubtreeRestore implements AutoCloseable {
         mayHaveWritten = true;
         if (znodes.acceptsStats()) {
             setAcls(otherAcls);
-            restoreStats(scope);
+            restoreStats(scope, created);
         } else {
             hasNewStats = true;
             SequenceCounters counters = new SequenceCounters(znodes);
@@ -275,7 +281,8 @@ final class SubtreeRestore implements AutoCloseable {
         }
     }
 
-    private void compare(String path, Node node, PathList otherAcls) {
+    /** Returns whether the znode is missing. */
+    private boolean compare(String path, Node node, PathList otherAcls) {
         List<Acl> acl = node.acl.entries();
         boolean lacksParent = missing != null && isBelow(path, missing);
         Znodes.Found found = lacksParent ? null : znodes.find(path);
@@ -301,11 +308,10 @@ final class SubtreeRestore implements AutoCloseable {
             } else {
                 changes.add(List.of(new Znodes.Change(kind, path, node.data, acl, ttlMillis, 0)), bytes);
             }
-            return;
-        }
-        if (isBelow(path, top) && roles.apply(path) == Role.DELETED) {
+        } else if (isBelow(path, top) && roles.apply(path) == Role.DELETED) {
             compareExisting(path, node, found, otherAcls);
         }
+        return found == null;
     }
 
     private void compareExisting(String path, Node node, Znodes.Found found, PathList otherAcls) {
@@ -356,15 +362,34 @@ final class SubtreeRestore implements AutoCloseable {
         return isUndelete || isBelow(path, restoredFrom) || path.equals(Paths.parentOf(restoredFrom)) && isSequential(restoredFrom);
     }
 
-    private void restoreStats(RestoredStat.Scope scope) {
+    /** @param created the znodes that this restore has created in a tree that is in use, in the order of the walk */
+    private void restoreStats(RestoredStat.Scope scope, PathList created) {
         Batch<RestoredStat> stats = new Batch<>(znodes::restoreStats);
+        String[] nextCreated = {created.isEmpty() ? null : created.remove()};
         forEach("restoring stats", (path, stored) -> {
             if (scope != RestoredStat.Scope.COUNTER || stored.sequenceCounter() != 0 && needsCounter(path)) {
                 Node node = backup.nodes.load(stored);
-                stats.add(List.of(RestoredStat.of(path, scope, node)), bytesOf(path, node));
+                boolean isCreated = path.equals(nextCreated[0]);
+                if (isCreated) {
+                    nextCreated[0] = created.isEmpty() ? null : created.remove();
+                }
+                RestoredStat stat = scope == RestoredStat.Scope.VERSIONS && !isCreated ? raisingOnly(path, node)
+                        : RestoredStat.of(path, scope, node);
+                stats.add(List.of(stat), bytesOf(path, node));
             }
         });
         stats.send();
+    }
+
+    /** For a znode that clients may know. Without a version to raise, none is sent, because it could undo a client's write. */
+    private RestoredStat raisingOnly(String path, Node node) {
+        Znodes.Found live = node.version == 0 && node.aversion == 0 ? null : znodes.find(path);
+        if (live == null || node.version <= live.version() && node.aversion <= live.aversion()) {
+            return RestoredStat.of(path, RestoredStat.Scope.COUNTER, node);
+        }
+        return new RestoredStat(path, RestoredStat.Scope.VERSIONS, node.dataHash(), node.czxid, node.mzxid, node.pzxid, node.ctimeMillis,
+                node.mtimeMillis, Math.max(node.version, live.version()), node.cversion, Math.max(node.aversion, live.aversion()),
+                node.owner);
     }
 
     private static boolean isSame(List<Acl> seen, List<Acl> wanted) {
