@@ -65,10 +65,15 @@ find_jmx() {
     fi
     echo "ZooKeeper JMX enabled by default"
     [[ -n ${JMXPORT:-} ]] || return 0
-    printf 'ZooKeeper remote JMX %s set to %s\n' Port "$JMXPORT" authenticate "${JMXAUTH:=false}" ssl "${JMXSSL:=false}" \
+    printf 'ZooKeeper remote JMX %s set to %s\n' Port "$JMXPORT" authenticate "${JMXAUTH:-false}" ssl "${JMXSSL:=false}" \
         log4j "${JMXLOG4J:-true}" ${JMXHOSTNAME:+Hostname "$JMXHOSTNAME"}
-    JMX_FLAGS=("$prefix.port=$JMXPORT" "$prefix.authenticate=$JMXAUTH" "$prefix.ssl=$JMXSSL" "$prefix.local.only=${JMXLOCALONLY:-false}"
-        ${JMXHOSTNAME:+"-Djava.rmi.server.hostname=$JMXHOSTNAME"})
+    JMX_FLAGS=("$prefix.port=$JMXPORT" "$prefix.authenticate=${JMXAUTH:-false}" "$prefix.ssl=$JMXSSL")
+    if [[ -n ${JMXAUTH:-} ]]; then
+        JMX_FLAGS+=("$prefix.local.only=${JMXLOCALONLY:-false}" ${JMXHOSTNAME:+"-Djava.rmi.server.hostname=$JMXHOSTNAME"})
+    else
+        echo "JMX has no password, so it listens only on 127.0.0.1. For other hosts, set JMXAUTH=true"
+        JMX_FLAGS+=("$prefix.local.only=true" "$prefix.host=127.0.0.1" -Djava.rmi.server.hostname=127.0.0.1)
+    fi
 } >&2
 
 # Sets CFG. Without any zoo.cfg the sample is used, so that a fresh clone starts.

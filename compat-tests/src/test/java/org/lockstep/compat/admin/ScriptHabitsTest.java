@@ -183,6 +183,17 @@ class ScriptHabitsTest {
     }
 
     @Test
+    void jmxPortStaysOnLoopbackUntilJmxAuthIsSet() throws Exception {
+        Run run = shell("JMXPORT=9999 JMXHOSTNAME=zk1 \"$BIN/zkServer.sh\" print-cmd");
+        for (String flag : List.of("jmxremote.host=127.0.0.1", "jmxremote.local.only=true", "hostname=127.0.0.1")) {
+            assertTrue(run.out().contains(flag), run.toString());
+        }
+        run = shell("JMXPORT=9999 JMXHOSTNAME=zk1 JMXAUTH=true \"$BIN/zkServer.sh\" print-cmd");
+        assertTrue(run.out().contains("hostname=zk1"), run.toString());
+        assertFalse(run.out().contains("jmxremote.host"), run.toString());
+    }
+
+    @Test
     void jmxDisableKeepsTheJmxPortClosed() throws Exception {
         Run run = shell("JMXDISABLE=true JMXPORT=9999 \"$BIN/zkServer.sh\" print-cmd");
         assertEquals(0, run.code(), run.toString());

@@ -213,8 +213,7 @@ class ZkServerScriptTest {
     @Test
     void jmxPortOpensTheBeans() throws Exception {
         int port = FreePorts.next();
-        Files.write(directory.resolve("zookeeper-env.sh"), List.of("JMXPORT=" + port, "JMXHOSTNAME=127.0.0.1",
-                "SERVER_JVMFLAGS=-Dcom.sun.management.jmxremote.host=127.0.0.1"));
+        Files.write(directory.resolve("zookeeper-env.sh"), List.of("JMXPORT=" + port));
         Run start = runner.run("--config", directory.toString(), "start", config.toString());
         assertEquals(0, start.code(), start.toString());
         try (Jmx jmx = new Jmx(port)) {
