@@ -67,7 +67,12 @@ install_untrained() { JAVA_HOME=$(compgen -G '/usr/lib/jvm/java-17-openjdk-*') d
 
 purge() {
     dpkg --purge lockstep
-    [[ ! -e /var/lib/lockstep && ! -e /etc/lockstep && ! -e /usr/share/lockstep && $(property LoadState) == not-found ]]
+    [[ $(stat -c %U /var/lib/lockstep/lockstep-3) == lockstep ]]
+    [[ ! -e /var/lib/lockstep-members && ! -e /etc/lockstep && ! -e /usr/share/lockstep && $(property LoadState) == not-found ]]
+    # Without data, a purge removes the user too.
+    find /var/lib/lockstep -mindepth 1 -delete
+    dpkg-deb --ctrl-tarfile /given/lockstep_*.deb | tar -xO ./postrm | sh -s purge
+    [[ ! -e /var/lib/lockstep ]]
     if getent passwd lockstep; then fail "the user is left"; fi
 }
 
@@ -78,6 +83,8 @@ compgen -G '/usr/share/lockstep/lib/*.jsa'
 configure
 systemctl enable --now lockstep
 property StatusText | grep 'serves ZooKeeper clients on '
+# The service can write the file in which it remembers its ensemble.
+nsenter --target "$(property MainPID)" --mount runuser -u lockstep -- test -w "$(dirname "$(readlink /etc/lockstep/zoo.cfg.members)")"
 
 say three servers that were started alone form an ensemble
 copy_service 2

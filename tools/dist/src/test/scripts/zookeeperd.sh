@@ -37,10 +37,13 @@ systemctl stop zookeeper
 
 say the same configuration under our unit
 use_data_dir /tmp/zookeeper
-assert_refused '/tmp/zookeeper.*exit code 3'
+assert_refused '/tmp/zookeeper is in a temporary directory.*move the data'
 
-say a temporary directory that the service may use
+say a temporary directory that the service is told to use
 use_data_dir /tmp/writable
+mkdir /etc/systemd/system/lockstep.service.d
+printf '%s\n' '[Service]' Environment=ZOO_ALLOW_TEMPORARY_DATA=true >/etc/systemd/system/lockstep.service.d/temporary.conf
+systemctl daemon-reload
 cp -r /tmp/zookeeper /tmp/writable
 chown -R lockstep /tmp/writable
 systemctl start lockstep
@@ -55,7 +58,6 @@ use_data_dir /home/data
 assert_refused '/home/data.*ReadWritePaths='
 use_data_dir /home/data
 echo dataLogDir=/var/log/zookeeper/txn >>/etc/lockstep/zoo.cfg
-mkdir /etc/systemd/system/lockstep.service.d
 printf '%s\n' '[Service]' 'ReadWritePaths=/home/data /var/log/zookeeper' >/etc/systemd/system/lockstep.service.d/override.conf
 systemctl daemon-reload
 systemctl start lockstep

@@ -76,6 +76,7 @@ public final class Main {
             ServerConfig config = ServerConfig.ofArguments(arguments);
             config.notices().forEach(LOG::info);
             config.warnings().forEach(LOG::warn);
+            DirectoryHazards.refuseTemporary(config, System.getenv());
             DirectoryHazards.of(config).forEach(LOG::warn);
             ResourceLimits limits = ResourceLimits.ofThisProcess();
             limits.summary().ifPresent(summary -> LOG.info("Limited to {}", summary));

@@ -5,14 +5,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
 
 /** Finds data directories that the operating system or Debian's ZooKeeper package would delete. */
 @NullMarked
 public final class DirectoryHazards {
+    private static final String ALLOW_TEMPORARY = "ZOO_ALLOW_TEMPORARY_DATA";
     private static final List<String> TEMPORARY = List.of("/tmp", "/var/tmp", "/run", "/dev/shm");
     private static final List<String> PURGED = List.of("/var/lib/zookeeper", "/var/log/zookeeper");
 
@@ -36,6 +39,16 @@ public final class DirectoryHazards {
                     + " server replaces it, run: systemctl disable zookeeper" + RECIPE);
         }
         return warnings;
+    }
+
+    /** The packaged unit forbids a temporary directory. Elsewhere it may be a test's, or that of the sample file. */
+    public static void refuseTemporary(ServerConfig config, Map<String, String> environment) throws ConfigException {
+        for (Path directory : List.of(config.dataDir(), config.dataLogDir())) {
+            if ("false".equals(environment.get(ALLOW_TEMPORARY)) && isBelow(directory, TEMPORARY)) {
+                throw new ConfigException(directory + " is in a temporary directory, which a reboot can empty; move the"
+                        + " data to /var/lib/lockstep, and change dataDir and dataLogDir" + RECIPE);
+            }
+        }
     }
 
     private static Optional<String> warningFor(String key, Path directory) {
