@@ -5,6 +5,29 @@
 {{- .Values.fullnameOverride | default $name | replace "." "-" | trunc 52 | trimSuffix "-" -}}
 {{- end }}
 
+{{/*
+Takes the chart's context and the namespace's StatefulSets. Under a new name, the servers would get new, empty volumes.
+The annotation tells the aliases of this chart in one release apart. Charts up to 0.9.0 did not set it.
+*/}}
+{{- define "lockstep.refuseRename" -}}
+{{- $top := first . -}}
+{{- $name := include "lockstep.name" $top -}}
+{{- $own := list -}}
+{{- range last . -}}
+  {{- $volumes := list -}}
+  {{- range .spec.template.spec.volumes }}{{ $volumes = append $volumes .name }}{{ end -}}
+  {{- $isLockstep := and (has "chart" $volumes) (eq (toString .spec.serviceName) (printf "%s-servers" .metadata.name)) -}}
+  {{- $release := get (.metadata.labels | default dict) "app.kubernetes.io/instance" -}}
+  {{- $alias := get (.metadata.annotations | default dict) "lockstep/chart" | default $top.Chart.Name -}}
+  {{- if or (eq .metadata.name $name) (and $isLockstep (eq $release $top.Release.Name) (eq $alias $top.Chart.Name)) -}}
+    {{- $own = append $own .metadata.name -}}
+  {{- end -}}
+{{- end -}}
+{{- if and $own (not (has $name $own)) -}}
+  {{- fail (printf "renaming the StatefulSet %s to %s would start an empty ensemble: restore nameOverride and fullnameOverride, or delete that StatefulSet first. To add a second ensemble, first upgrade without it" (first $own) $name) -}}
+{{- end -}}
+{{- end }}
+
 {{- define "lockstep.domain" -}}
 {{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}

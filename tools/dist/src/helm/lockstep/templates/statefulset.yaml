@@ -1,10 +1,14 @@
 {{- $name := include "lockstep.name" . }}
 {{- $scheme := eq (include "lockstep.adminScheme" .) "https" | ternary ", scheme: HTTPS" "" }}
+{{- if .Release.IsUpgrade }}
+{{- include "lockstep.refuseRename" (list . (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items) }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "lockstep.labels" . | nindent 4 }}
+  annotations: {lockstep/chart: {{ quote .Chart.Name }}}
 spec:
   serviceName: {{ $name }}-servers
   replicas: {{ .Values.replicas }}

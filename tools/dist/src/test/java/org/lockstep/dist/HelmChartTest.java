@@ -383,6 +383,36 @@ class HelmChartTest {
         assertTrue(result.output().contains(message), result.output());
     }
 
+    /** The StatefulSets that an upgrade would look up are given as a value. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            old       | app   | {lockstep/chart: lockstep} | chart | true
+            old       | app   | null                       | chart | true
+            zookeeper | app   | {lockstep/chart: lockstep} | chart | false
+            old       | app   | {lockstep/chart: sibling}  | chart | false
+            old       | other | {lockstep/chart: lockstep} | chart | false
+            old       | app   | null                       | conf  | false
+            """)
+    void anUpgradeCannotRenameTheServers(String name, String release, String annotations, String volume, boolean fails)
+            throws Exception {
+        Files.createDirectories(directory.resolve("charts"));
+        Commands.succeed(List.of("cp", "-r", CHART, directory.resolve("charts").toString()));
+        Files.writeString(directory.resolve("Chart.yaml"), "{apiVersion: v2, name: parent, version: 1.0.0}");
+        Files.writeString(
+                Files.createDirectory(directory.resolve("templates")).resolve("check.yaml"),
+                "{{ include \"lockstep.refuseRename\" (list .Subcharts.lockstep .Values.sets) }}");
+        Files.writeString(directory.resolve("values.yaml"), """
+                lockstep: {fullnameOverride: zookeeper}
+                sets:
+                  - metadata: {name: %1$s, labels: {app.kubernetes.io/instance: %2$s}, annotations: %3$s}
+                    spec: {serviceName: %1$s-servers, template: {spec: {volumes: [{name: %4$s}]}}}
+                """.formatted(name, release, annotations, volume));
+
+        Commands.Result result = Commands.run(List.of("helm", "template", "app", directory.toString()));
+        assertEquals(fails, result.exitCode() != 0, result.output());
+        assertEquals(fails, result.output().contains("would start an empty ensemble"), result.output());
+    }
+
     /** Names, labels and the way of scaling differ: Kubernetes cannot change those of an installed manifest. */
     @Test
     void thePlainManifestAgreesWithTheChart() throws Exception {
