@@ -228,7 +228,7 @@ class OperatorsDayTest {
         List<Path> exports = new ArrayList<>();
         for (int server = 1; server <= SERVERS; server++) {
             Path to = directory.resolve("export-" + server);
-            run("zkExport.sh", lockstep.resolve(server + "/data").toString(), to.toString());
+            run("zkExport.sh", "--yes", lockstep.resolve(server + "/data").toString(), to.toString());
             exports.add(to.resolve("version-2"));
         }
         Path newest = exports.stream().max(Comparator.comparingLong(OperatorsDayTest::zxid)).orElseThrow();

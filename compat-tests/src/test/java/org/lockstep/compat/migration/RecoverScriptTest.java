@@ -142,6 +142,7 @@ class RecoverScriptTest {
         String exported = succeeded(new ScriptRunner(temp, "lockstep")
                 .run(
                         "export",
+                        "--yes",
                         survivor.dataDir().toString(),
                         temp.resolve("export").toString()));
         String report = succeeded(recover(survivor, "--yes"));

@@ -1,9 +1,11 @@
 package org.lockstep.cli;
 
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Scanner;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,19 @@ abstract class Tool implements Callable<Integer> {
     /** Whether {@code bin/lockstep} found that standard input and standard output are both a terminal. */
     static boolean isOnTerminal() {
         return Boolean.getBoolean("lockstep.terminal");
+    }
+
+    /** Asks on the terminal, and ends the command with exit code 1 unless the answer is yes. */
+    final void askToGoOn() {
+        if (!isOnTerminal()) {
+            throw new CommandFailure(1, "there is no terminal to ask on; nothing was changed. To go on, add --yes");
+        }
+        out().print("Type yes to continue: ");
+        out().flush();
+        Scanner typed = new Scanner(System.in, StandardCharsets.UTF_8);
+        if (!typed.hasNextLine() || !typed.nextLine().strip().equalsIgnoreCase("yes")) {
+            throw new CommandFailure(1, "not confirmed; nothing was changed");
+        }
     }
 
     /** Only for the outermost command. */
