@@ -139,16 +139,14 @@ class RestoreWhileRunningTest {
         startWithCopies(size, false, isBusy);
         restore(Order.COPY_OVER_IN_PLACE, DATA);
         end(ending);
-        if (!isBusy || !hasAnyCrashed()) {
-            assertRefused("replaced only in part");
-        }
+        assertRefused("replaced only in part");
         restore(Order.DELETE_AND_COPY, DATA);
         assertServesTheCopy();
     }
 
     @Tag("release")
     @ParameterizedTest
-    @CsvSource({"3, false, SIGTERM", "3, true, BY_ITSELF", "1, true, SIGTERM"})
+    @CsvSource({"3, false, SIGTERM", "3, true, BY_ITSELF", "1, true, SIGTERM", "1, false, SIGKILL", "3, true, SIGKILL"})
     void suchACopyIsRefusedInOtherCasesToo(int size, boolean isBusy, Ending ending) throws Exception {
         aCopyOverTheOpenFilesIsRefused(size, isBusy, ending);
     }
@@ -270,15 +268,6 @@ class RestoreWhileRunningTest {
     /** {@code cp} truncates the files first. If LMDB reads the log just then, the system kills the JVM. */
     private static boolean hasCrashed(ServerProcess server) throws IOException {
         return server.log().contains("SIGBUS");
-    }
-
-    private boolean hasAnyCrashed() throws IOException {
-        for (ServerProcess server : ensemble.servers()) {
-            if (hasCrashed(server)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private void assertRefused(String reason) throws Exception {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class MixedData {
     private static final Logger LOG = LoggerFactory.getLogger(MixedData.class);
-    private static final String MARK = "PARTLY-REPLACED";
+    static final String MARK = "PARTLY-REPLACED";
 
     private MixedData() {}
 
@@ -47,7 +47,8 @@ final class MixedData {
         if (Files.exists(directory.resolve(MARK))) {
             throw new DataDirectoryException(
                     Kind.UNUSABLE,
-                    "the data of this server was replaced only in part while it was running, and " + directory
+                    "the data of this server was replaced only in part, or overwritten without an orderly stop: "
+                            + directory
                             + " still has files that it was writing; nothing was changed. With the server stopped, move"
                             + " that directory away and put the copy in its place. To start from its files as they are,"
                             + " delete " + MARK + " there instead (docs/reference/disks.md#replaced-data)");

@@ -39,6 +39,7 @@ public final class ServerDirectories implements AutoCloseable {
     private final OwnFiles ownFiles;
     private final FileRestorer restorer;
     private final List<Path> directories;
+    private final RunMark runMark;
     /** Those that were there at the start. */
     private final Set<File> innerCopies = new HashSet<>();
 
@@ -53,6 +54,7 @@ public final class ServerDirectories implements AutoCloseable {
                 .distinct()
                 .map(root -> root.resolve(DirectoryFormat.NAME))
                 .toList();
+        runMark = new RunMark(directories);
         directories.forEach(directory -> innerCopies.addAll(MixedData.copiesIn(directory)));
         ownFiles.beginGuarding();
     }
@@ -72,6 +74,11 @@ public final class ServerDirectories implements AutoCloseable {
             ownFiles.beginOpening();
             MissingVolume.refuse(lock.dataDir(), lock.dataLogDir());
         }
+        try {
+            runMark.check();
+        } catch (IOException e) {
+            throw DataDirectoryException.unusable("dataDir", lock.dataDir(), "cannot use dataDir " + lock.dataDir(), e);
+        }
         return DataDirectory.open(
                 lock, options, bootId, isMember, () -> lock.heldFiles().restoreAndRelease(file -> true));
     }
@@ -83,6 +90,7 @@ public final class ServerDirectories implements AutoCloseable {
         } catch (IOException e) {
             throw new DataDirectoryException(Kind.UNUSABLE, String.valueOf(e.getMessage()), e);
         }
+        runMark.begin();
     }
 
     /** Call this before the log and the state are closed in order to be opened again. */
@@ -191,6 +199,7 @@ public final class ServerDirectories implements AutoCloseable {
         try (lock) {
             if (!closed) {
                 markLeftovers();
+                runMark.end();
                 directories.stream()
                         .filter(directory -> !innerCopies.containsAll(MixedData.copiesIn(directory)))
                         .forEach(directory -> MixedData.mark(directory, true));

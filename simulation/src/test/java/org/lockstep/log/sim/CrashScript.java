@@ -38,6 +38,11 @@ enum CrashScript {
         run.process(server -> {});
         run.losePower(Loss.EVERYTHING);
     }),
+    POWER_LOSS_DURING_A_START(run -> {
+        run.process(StorageProcess::installView);
+        run.crashDuringTheStart();
+        run.losePower(Loss.ALL_BUT_THE_LAST_NAME);
+    }),
     VIEW_AFTER_AN_ORDERLY_STOP(run -> {
         run.process(server -> {
             server.installView();

@@ -24,6 +24,10 @@ enum PlantedStorageFault {
             CrashScript.FOLD_BEFORE_THE_FSYNC,
             "damaged the log",
             edit("log/order/OpenSegments", "DurableFiles.syncDirectory(directory.logPath());", "")),
+    RUN_MARKED_BEFORE_ITS_ID_IS_DURABLE(
+            CrashScript.POWER_LOSS_DURING_A_START,
+            "replaced only in part",
+            edit("directory/RunMark", "file.force(true);", "file.size();")),
     RECOVERED_SLOTS_NOT_FSYNCED(
             CrashScript.POWER_LOSS_AFTER_A_RECOVERY,
             "acknowledged slot .* is lost",
@@ -157,7 +161,8 @@ enum PlantedStorageFault {
             edit(
                     "files/LogLink",
                     "DurableFiles.syncDirectory(logFile.resolveSibling(\"\"));\n        return link;",
-                    "return link;")),
+                    "return link;"),
+            edit("directory/RunMark", "DurableFiles.syncDirectory(directory);", "")), // it would hide the bug
     RESTORED_FILE_NOT_FSYNCED(
             CrashScript.FILES_DELETED_WHILE_RUNNING, "is damaged", edit("files/FileRestorer", "out.force(true);", "")),
     OUTDATED_MANIFEST_RESTORED(

@@ -34,6 +34,7 @@ public final class DeadlyRequests {
     public static final String FILE = "applying";
 
     private static final int DEATHS_MAX = 2;
+    /** The last eight bytes belong to the data directory, which keeps the id of the run there. */
     public static final int FILE_BYTES = 4096;
     private static final int PLACE_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
     /** Where in a place the request's number stands. */
