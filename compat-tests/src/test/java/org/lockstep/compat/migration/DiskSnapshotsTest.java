@@ -101,7 +101,7 @@ class DiskSnapshotsTest {
 
     @Tag("release")
     @Test
-    void copiesTakenInTurnServeAndExpireOnlyClientsThatSawLostWrites() throws Exception {
+    void copiesTakenInTurnServeAndEndAllSessions() throws Exception {
         start(Kind.LOCKSTEP, 3, 0, each -> {});
         Client unaware = ensemble.newClient(1);
         Client witness = ensemble.newClient(2);
@@ -113,7 +113,7 @@ class DiskSnapshotsTest {
         restoreAll();
         ensemble.assertAllHave("old", "before1", "before2", "before3", "new");
         ensemble.assertMovedAside();
-        assertFalse(ensemble.isExpired(1, unaware));
+        assertTrue(ensemble.isExpired(1, unaware), "it may have seen a lost write as an event");
         assertTrue(ensemble.isExpired(3, witness));
         assertTrue(ensemble.isExpired(2, younger));
     }
@@ -177,7 +177,7 @@ class DiskSnapshotsTest {
 
         restoreAll();
         ensemble.assertAllInclude("old", "before1", "new");
-        assertFalse(ensemble.isExpired(1, unaware));
+        assertEquals(kind == Kind.LOCKSTEP, ensemble.isExpired(1, unaware));
     }
 
     @Tag("release")

@@ -97,7 +97,8 @@ final class CheckedOrder implements InvocationHandler {
     /** Such a session ends before its time, and must. */
     private boolean hasSeenLostWrites(long sessionId) {
         Long zxid = zxidsSeen.get(sessionId);
-        return zxid != null && (lostWrites.includes(zxid) || hasLostItsReconnection(sessionId, zxid));
+        return zxid != null && (lostWrites.includes(zxid) || hasLostItsReconnection(sessionId, zxid))
+                || simulation.hasRestoredDisks() && replica.state().isCondemned(sessionId);
     }
 
     /** A reconnection is a write without a zxid. If it is the first one lost, its client has seen more than the state can explain. */

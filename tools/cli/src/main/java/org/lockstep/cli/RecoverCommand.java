@@ -136,8 +136,12 @@ final class RecoverCommand extends Tool {
             out().println(
                             "If other directories survived, run --dry-run on each, and recover from the one with the highest last zxid.");
         }
-        out().println("Sessions are kept, except those that have seen a zxid above "
-                + ZooKeeperData.hex(found.safeZxid()) + ".");
+        if (found.coverage() == Findings.Coverage.COMPLETE) {
+            out().println("Sessions are kept, except those that have seen a zxid above "
+                    + ZooKeeperData.hex(found.safeZxid()) + ".");
+        } else {
+            out().println("All sessions end, because their clients may have seen writes that are missing here.");
+        }
         out().println();
         describeMembership(config);
     }

@@ -239,6 +239,13 @@ public final class Handshakes {
 
     private void expireAsLost(Connection connection, ConnectRequest request) {
         long sessionId = request.sessionId();
+        if (state.isCondemned(sessionId)) {
+            LOG.warn(connection.channel.refused(Refusal.LOST_WRITES),
+                    "Expiring session 0x{}: it began before a restore or a recovery, so its client may have seen writes that were lost",
+                    Long.toHexString(sessionId));
+            expire(connection, sessionId, "it began before a restore or a recovery");
+            return;
+        }
         LOG.warn(connection.channel.refused(Refusal.LOST_WRITES),
                 "Expiring session 0x{}: its client has seen zxid 0x{}, which was lost in a power failure or a recovery, or because a volume "
                 + "lost data or was restored from a snapshot", Long.toHexString(sessionId), Long.toHexString(request.lastZxidSeen()));
@@ -266,7 +273,8 @@ public final class Handshakes {
 
     /** What a client has seen of a ZooKeeper that is followed, or was taken over, this ensemble has never given out. */
     private boolean isLost(long sessionId, long zxid) {
-        return !state.isFollower() && zxid > state.baseOf(0) && (lostWrites.includes(zxid) || zxid > state.highestVisibleZxid(sessionId));
+        return !state.isFollower() && (state.isCondemned(sessionId)
+                || zxid > state.baseOf(0) && (lostWrites.includes(zxid) || zxid > state.highestVisibleZxid(sessionId)));
     }
 
     /** The counter as it is known here; the session may have ended since an earlier attempt. */

@@ -102,7 +102,9 @@ public final class Importer {
         countQuotas(tree);
         WholeState rest = new WholeState(Math.max(data.lastZxid(), epoch << Integer.SIZE),
                 Positions.toMark(Founding.place(view)));
-        tree.sessions.forEach(rest::addSession);
+        // A client that has seen more went on after this data was copied. A new leader shows its epoch without a transaction.
+        long highestVisibleZxid = Math.max(data.lastZxid(), data.currentEpoch() << Integer.SIZE);
+        tree.sessions.forEach((id, timeoutMillis) -> rest.addSession(id, timeoutMillis, highestVisibleZxid));
         tree.forEach("writing znodes", (path, stored) -> {
             Node node = tree.nodes.load(stored);
             build.add(path, node);

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.server.StartException;
 import org.lockstep.server.config.ServerConfig;
@@ -22,6 +24,8 @@ import org.lockstep.server.storage.ServerRecovery;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
+import org.lockstep.zkfiles.Exporter;
+import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.recovery.Findings;
 import org.lockstep.zkfiles.recovery.Findings.Coverage;
 import org.lockstep.zkfiles.recovery.Recovery;
@@ -119,6 +123,71 @@ class RecoveryTest {
             ensemble.await("the expired session's ephemeral is gone", () -> !resumed.exists("/saw-more"));
             ensemble.stop(1); // the other two are voters
             assertTrue(resumed.create("/after", "").zxid() > lostZxid);
+        }
+    }
+
+    /** A client does not report the zxid of an event, so its own zxid proves nothing. */
+    @Test
+    void allSessionsEndIfTheSurvivorMayLackWrites() throws Exception {
+        ensemble = new EmbeddedEnsemble(temp, "durable", 2).withObserver(2);
+        ensemble.startAll();
+        ensemble.awaitView(1, 1);
+        ensemble.create(1, "/old");
+        TestClient watcher = ensemble.client(1);
+        long zxid = createEphemeral(watcher, "/lock");
+        ensemble.await("the observer has the lock", () -> ensemble.has(2, "/lock"));
+        ensemble.stop(2);
+        ensemble.create(1, "/lost");
+        ensemble.stop(1);
+        watcher.close();
+
+        ensemble.with(2, "server.2", ensemble.address(2)).listing(2, 2);
+        recover(2);
+        assertEquals(Coverage.NOT_A_MEMBER, findings.coverage());
+        ensemble.start(2);
+        assertTrue(ensemble.has(2, "/old"));
+        Exception expired = assertThrows(IOException.class, () -> resume(2, watcher, zxid));
+        assertEquals("session expired", expired.getMessage());
+        assertFalse(ensemble.has(2, "/lock"));
+    }
+
+    /** The old ensemble has gone on into the epochs that the new one uses. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void anOldExportKeepsOnlyTheSessionsThatSawNothingLater(int restarts) throws Exception {
+        ensemble = new EmbeddedEnsemble(temp, "durable", 1).listing(1).with("featureLevel", "8");
+        ensemble.start(1);
+        TestClient idle = ensemble.client(1);
+        TestClient busy = ensemble.client(1);
+        createEphemeral(busy, "/released");
+        long idleZxid = createEphemeral(idle, "/held");
+        ensemble.stop(1);
+        idle.close();
+        busy.close();
+        Exporter.write(ensemble.dataDir(1), ensemble.dataDir(1), temp.resolve("export"), Progress.lines(_ -> {}));
+        ensemble.start(1);
+        for (int i = 0; i < restarts; i++) {
+            ensemble.restart(1);
+        }
+        long busyZxid;
+        try (TestClient resumed = resume(1, busy, idleZxid)) {
+            busyZxid = createEphemeral(resumed, "/taken");
+        }
+        ensemble.stop(1);
+
+        ensemble.wipe(1);
+        Files.createDirectories(ensemble.dataDir(1));
+        Files.move(temp.resolve("export/version-2"), ensemble.dataDir(1).resolve("version-2"));
+        ensemble.start(1);
+        ensemble.restart(1);
+        try (TestClient rival = ensemble.client(1)) {
+            assertTrue(createEphemeral(rival, "/taken") > busyZxid);
+            Exception expired = assertThrows(IOException.class, () -> resume(1, busy, busyZxid));
+            assertEquals("session expired", expired.getMessage());
+            assertFalse(rival.exists("/released"));
+        }
+        try (TestClient resumed = resume(1, idle, idleZxid)) {
+            assertTrue(resumed.exists("/held"));
         }
     }
 

@@ -95,6 +95,9 @@ public final class Applier implements AppliedRequest {
             if (ViewRecord.hasHistories(view)) {
                 state.noteDisconnected(owner -> hasEnded(owner, view));
             }
+            if (view.isRestore() && !state.isFollower()) {
+                state.condemnSessions(owner -> owner.equals(SessionOwner.NOBODY) || hasEnded(owner, view));
+            }
             Position before = deadly.lastApplied();
             if (before.viewId() == view.baseViewId() && before.compareTo(applied) > 0) {
                 LOG.warn("This server had applied the log up to {}, but it now ends at {}: acknowledged writes after zxid 0x{} are lost",

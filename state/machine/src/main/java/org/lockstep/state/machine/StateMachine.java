@@ -586,6 +586,24 @@ public final class StateMachine {
         });
     }
 
+    /**
+     * Writes may have been lost. A client can have seen one as an event, whose zxid it does not report, so none of these sessions may be
+     * attached again. Those that do not return keep their ephemerals until they time out.
+     */
+    public void condemnSessions(Predicate<SessionOwner> owners) {
+        store.forEachSession(sessionId -> {
+            Session session = store.sessions.get(sessionId);
+            if (owners.test(session.owner)) {
+                store.limitVisibleZxid(session, 0);
+            }
+        });
+    }
+
+    /** See {@link #condemnSessions}. */
+    public boolean isCondemned(long sessionId) {
+        return highestVisibleZxid(sessionId) == 0;
+    }
+
     /** A client of this session that reports a higher zxid has seen it in another history, although this one may have reused it. */
     public long highestVisibleZxid(long sessionId) {
         Session session = store.sessions.get(sessionId);

@@ -33,8 +33,10 @@ public final class WholeState implements Checkpoint {
     }
 
     /** Adds a session that its client may go on with. */
-    public void addSession(long sessionId, int timeoutMillis) {
-        changes.session(new Session(sessionId, timeoutMillis, 0, SessionOwner.NOBODY));
+    public void addSession(long sessionId, int timeoutMillis, long highestVisibleZxid) {
+        Session session = new Session(sessionId, timeoutMillis, 0, SessionOwner.NOBODY);
+        session.highestVisibleZxid = highestVisibleZxid;
+        changes.session(session);
     }
 
     /** Counts a node of the tree, each once. */

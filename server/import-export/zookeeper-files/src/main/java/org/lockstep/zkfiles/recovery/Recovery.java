@@ -118,6 +118,9 @@ public final class Recovery implements AutoCloseable {
             StateMachine state = survivor.state();
             state.forgetMembership();
             StateViews.begin(state, view);
+            if (findings.coverage() != Findings.Coverage.COMPLETE && !state.isFollower()) {
+                state.condemnSessions(_ -> true);
+            }
             LostWrites lostWrites = survivor.lostWrites();
             lostWrites.add(findings.safeZxid(), state.lastZxid());
             DataFiles recovered = survivor.finish(Founding.place(view), serverLines);
