@@ -16,6 +16,7 @@ final class ClientGate implements ViewListener {
     private static final Logger LOG = LoggerFactory.getLogger(ClientGate.class);
 
     private final List<Guard> guards;
+    private final Guard data;
     private final ViewListener frontend;
     private @Nullable EnsembleView view;
     private @Nullable RoleReport refusal;
@@ -27,9 +28,13 @@ final class ClientGate implements ViewListener {
         RoleReport refusal();
     }
 
-    /** @param guards the first that refuses gives the reason */
-    ClientGate(List<Guard> guards, ViewListener frontend) {
+    /**
+     * @param guards the first that refuses gives the reason
+     * @param data the one among them that is also asked outside a view, where it prevents read-only mode
+     */
+    ClientGate(List<Guard> guards, Guard data, ViewListener frontend) {
         this.guards = guards;
+        this.data = data;
         this.frontend = frontend;
     }
 
@@ -47,24 +52,33 @@ final class ClientGate implements ViewListener {
 
     /** Opens or closes the gate within a view. No slot may be half applied. */
     void update() {
-        if (view != null && admitsClients() != open) {
+        if (view == null) {
+            RoleReport found = data.refusal();
+            setRefusal(found == null ? refusal : found);
+        } else if (admitsClients() != open) {
             viewBegan(view);
         }
     }
 
     private boolean admitsClients() {
-        RoleReport before = refusal;
-        refusal = null;
-        for (int i = 0; i < guards.size() && refusal == null; i++) {
-            refusal = guards.get(i).refusal();
+        RoleReport found = null;
+        for (int i = 0; i < guards.size() && found == null; i++) {
+            found = guards.get(i).refusal();
         }
-        if (!Objects.equals(refusal, before)) {
-            frontend.refusing(refusal == null ? null : refusal.cause());
-            if (refusal != null) {
-                LOG.info("This server refuses clients: {}", refusal.cause());
+        setRefusal(found);
+        return found == null;
+    }
+
+    private void setRefusal(@Nullable RoleReport next) {
+        String before = refusal == null ? null : refusal.cause();
+        String cause = next == null ? null : next.cause();
+        refusal = next;
+        if (!Objects.equals(cause, before)) {
+            frontend.refusing(cause);
+            if (cause != null) {
+                LOG.info("This server refuses clients: {}", cause);
             }
         }
-        return refusal == null;
     }
 
     /** The report of a server whose replica is ready, but whose clients are kept out. */

@@ -101,8 +101,8 @@ final class Opening {
                 keeper::shownIn,
                 keeper::pendingList,
                 () -> report(watch)));
-        ClientGate clients =
-                new ClientGate(List.of(growth::refusal, replica.digests()::refusal, keeper::refusal), frontend);
+        ClientGate.Guard data = replica.digests()::refusal;
+        ClientGate clients = new ClientGate(List.of(growth::refusal, data, keeper::refusal), data, frontend);
         gate = clients;
         PeriodicChecks checks = new PeriodicChecks(loop, () -> check(watch, clients), this::isChanging);
         replica.setViewListener(new Views(watch, checks, clients));

@@ -11,9 +11,11 @@ import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ServerSettings;
 import org.lockstep.ensemble.core.ViewRecord;
+import org.lockstep.ensemble.core.Voter;
 import org.lockstep.replica.checkpoint.Checkpoints;
 import org.lockstep.replica.digest.DigestCheck;
 import org.lockstep.replica.digest.StateDiffersException;
+import org.lockstep.replica.disk.LogSide;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.settings.ReplicaSettings;
 import org.lockstep.replica.view.CurrentView;
@@ -26,6 +28,7 @@ record DigestHost(
         ReplicaSettings settings,
         Supplier<Set<Integer>> otherServerIds,
         Checkpoints checkpoints,
+        LogSide log,
         FatalHandler fatal)
         implements DigestCheck.Host {
 
@@ -40,6 +43,14 @@ record DigestHost(
         return decided == null
                 ? List.of()
                 : decided.members().stream().map(MemberId::serverId).toList();
+    }
+
+    @Override
+    public List<Integer> voterIds() {
+        ViewRecord decided = current.core().status().decided();
+        return decided == null
+                ? List.of()
+                : decided.voters().stream().map(Voter::serverId).toList();
     }
 
     @Override
@@ -77,6 +88,11 @@ record DigestHost(
     @Override
     public void checkpoint() {
         checkpoints.request();
+    }
+
+    @Override
+    public void store(String name, byte[] record) {
+        log.execute(held -> held.putRecord(name, record));
     }
 
     @Override

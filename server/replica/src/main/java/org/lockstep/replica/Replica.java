@@ -121,7 +121,8 @@ public final class Replica {
         checkpoints = new Checkpoints(loop, current, state, store, applier, log, flushes, retention, trimmer, options,
                 this::roomMade, fatal);
         Backlog backlog = checkpoints.backlog();
-        digests = new DigestCheck(state, new DigestHost(current, view, settings, resources::otherServerIds, checkpoints, fatal));
+        digests = new DigestCheck(state, new DigestHost(current, view, settings, resources::otherServerIds, checkpoints, log, fatal),
+                memberLog::record);
         copies = new OrderCopies(loop, clock, log, trimmer, state, applier, view);
         copies.resume(memberLog);
 

@@ -38,6 +38,10 @@ final class Divergence {
         }
     }
 
+    void allowDiscard(int serverId) {
+        mayDiscard.add(serverId);
+    }
+
     private boolean applies() {
         return config.seed() % SEEDS_PER_DIVERGENCE == 1
                 && config.voters() > 1
@@ -81,12 +85,12 @@ final class Divergence {
         awaitEqualStates();
     }
 
-    private void stop(Machine machine) {
+    void stop(Machine machine) {
         machine.stop(() -> {});
         require(world.runTo(() -> !machine.isUp(), RECOVERY_NANOS), "server %d does not stop", machine.serverId());
     }
 
-    private void restartChanged(Machine victim, boolean keepStoredDigest) {
+    void restartChanged(Machine victim, boolean keepStoredDigest) {
         stop(victim);
         world.trace(victim.serverId(), "diverges", 0);
         victim.stored().changeUnusedNode(keepStoredDigest);
@@ -122,11 +126,11 @@ final class Divergence {
         simulation.awaitWhole();
     }
 
-    private static boolean serves(Machine machine) {
+    static boolean serves(Machine machine) {
         return machine.frontend() != null && machine.frontend().isServing();
     }
 
-    private boolean isUnsettled(int serverId) {
+    boolean isUnsettled(int serverId) {
         return simulation.machine(serverId).replica().digests().isUnsettled();
     }
 }

@@ -16,6 +16,9 @@ final class Overrides {
     /** If set, it replaces those of the directory. */
     DeadlyRequests poisonRequests;
 
+    /** Whether it is pinned to standby, from the next start on. */
+    boolean pinned;
+
     boolean logHasRoomForLargeWrites;
     /** How long a new process rehearses before it joins. */
     long warmUpNanos;

@@ -55,7 +55,7 @@ final class SimPlatform implements Platform, PeerNetwork {
     @Override
     public EnsembleOptions coreOptions(EnsembleConfig servers) {
         EnsembleOptions drawn = config.options();
-        boolean pinned = simulation.operator().isPinned(machine.serverId());
+        boolean pinned = machine.overrides.pinned || simulation.operator().isPinned(machine.serverId());
         return new EnsembleOptions(
                         servers.voterIds(),
                         drawn.policy(),

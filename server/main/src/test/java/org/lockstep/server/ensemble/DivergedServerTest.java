@@ -136,7 +136,7 @@ class DivergedServerTest {
             for (int id : List.of(1, 2)) {
                 assertTrue(ensemble.word(id, "mntr").endsWith("zk_state_disputed\t1\n"), "server " + id);
                 assertThrows(IOException.class, () -> new TestClient(ensemble.clientPort(id)), "server " + id);
-                assertTrue(ensemble.word(id, "srvr").contains("Start the missing voters"));
+                assertTrue(ensemble.word(id, "srvr").contains("Start servers [3]"));
             }
             ensemble.awaitView(2, 1, 2);
 

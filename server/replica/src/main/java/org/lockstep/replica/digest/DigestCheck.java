@@ -1,11 +1,13 @@
 package org.lockstep.replica.digest;
 
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
@@ -24,14 +26,14 @@ import org.slf4j.LoggerFactory;
  * includes observers. Each server judges only itself:
  *
  * <ul>
- *   <li>It gives up its state if a majority of the view agrees on another digest.
+ *   <li>It gives up its state if a majority of the members and standbys agrees on another digest.
  *   <li>A difference without a majority is a <em>dispute</em>, in which every server checks its file. If all files are
- *       sound, a majority of the reporting members decides. If there is none, everybody keeps their state.
+ *       sound, a majority of the reporting voters decides. If there is none, everybody keeps their state.
  *   <li>It gives up a file that does not match its own digest, but only while another member has no such problem.
  * </ul>
  *
- * <p>A server whose state may be wrong takes no clients ({@link #refusal}). It stays in the view, so that a voter that
- * returns can join and decide.
+ * <p>A server takes no clients ({@link #refusal}) while its file is wrong, or while it has {@link Opponents}. It stays
+ * in the view, so that a voter that returns can join and decide.
  *
  * <p>All methods run on the main event loop.
  */
@@ -42,26 +44,35 @@ public final class DigestCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(DigestCheck.class);
 
+    /** The log's records that keep clients out after a restart. Older releases ignore them. */
+    private static final String DISPUTE_RECORD = "disputed-with";
+
+    private static final String MISMATCH_RECORD = "state-mismatch";
+
     /** How long to wait for reports that are on their way. */
     private static final int PATIENCE_TICKS = 3;
     /** How often to check the file again, and log again, while a problem lasts. */
     private static final int REPEAT_TICKS = 120;
 
-    private static final String DISPUTE_REMEDY = "Start the missing voters; or stop the server that is wrong, move its"
-            + " state.* files away and start it again";
-    private static final String MISMATCH_REMEDY = "Start the other voters, or restore a backup";
-
     private final StateMachine state;
     private final Host host;
     private final DigestSamples samples = new DigestSamples();
+    private final Opponents opponents;
     private @Nullable StateFile file;
     private FileStatus fileStatus = FileStatus.PRESUMED_SOUND;
+    /** Whether a mismatch could not be repaired, and no check has passed since. It outlasts a restart. */
+    private boolean isFileSuspect;
+
+    private boolean isMismatchStored;
     private String published = "";
     /** All that the last comparison depended on. An idle server need not repeat it. */
     private List<Object> lastInputs = List.of();
 
     private Set<Integer> outvoted = Set.of();
-    private Set<Integer> disputedWith = Set.of();
+    private String remedy = Remedies.WAIT_FOR_COMPARISON;
+    /** The sample at which a difference was last seen. An agreement on an older one proves nothing. */
+    private long disputedKey;
+
     private long lastMatchedKey;
     private int disputeTicks;
     private int disputeNumber;
@@ -79,6 +90,9 @@ public final class DigestCheck {
         /** The members of the newest known view; empty if there is none. */
         List<Integer> memberIds();
 
+        /** The voters of that view, standbys included. */
+        List<Integer> voterIds();
+
         /** Whether this server is a live member of a view. */
         boolean isLive();
 
@@ -94,18 +108,28 @@ public final class DigestCheck {
         /** Starts to store the applied state. */
         void checkpoint();
 
+        /** Starts to store a record in the log. */
+        void store(String name, byte[] record);
+
         /** Fails the replica, so that it discards its state and copies another. */
         void diverged(Position at, List<Integer> fromServerIds);
     }
 
-    public DigestCheck(StateMachine state, Host host) {
+    /** @param records gives what {@link Host#store} has stored under a name, or null */
+    public DigestCheck(StateMachine state, Host host, Function<String, byte @Nullable []> records) {
         this.state = state;
         this.host = host;
+        opponents = new Opponents(records.apply(DISPUTE_RECORD), record -> host.store(DISPUTE_RECORD, record));
+        isMismatchStored = Arrays.equals(records.apply(MISMATCH_RECORD), new byte[] {1});
+        isFileSuspect = isMismatchStored;
     }
 
     /** Without a file, disputes are never settled. */
     public void setFile(StateFile stateFile) {
         file = stateFile;
+        if (isFileSuspect) {
+            stateFile.check(() -> {});
+        }
     }
 
     /** Call it after every slot, with the clock reading that the slot carries. */
@@ -129,11 +153,17 @@ public final class DigestCheck {
             if (file != null && host.isOnlyVoter()) {
                 file.rejectContent();
             }
+        } else if (fileStatus != FileStatus.MISMATCH) {
+            isFileSuspect = false;
         }
     }
 
     /** Compares the digests and reports this server's. The state must be at {@code applied}, between two slots. */
     public void tick(Position applied) {
+        if (isFileSuspect != isMismatchStored) {
+            isMismatchStored = isFileSuspect;
+            host.store(MISMATCH_RECORD, new byte[] {(byte) (isFileSuspect ? 1 : 0)});
+        }
         sample(applied);
         Map<Integer, String> texts = host.reports();
         List<Object> inputs = List.of(samples.addedCount(), texts, host.memberIds(), host.isLive());
@@ -162,34 +192,44 @@ public final class DigestCheck {
 
     /** Waits first, so that servers with the same problem hear of each other before any of them acts. */
     private void handleMismatch(Map<Integer, DigestReport> reports) {
+        boolean othersHaveState =
+                reports.values().stream().anyMatch(report -> report.live() && report.file() != FileStatus.MISMATCH);
+        isFileSuspect |= !othersHaveState;
+        remedy = othersHaveState ? Remedies.WAIT_FOR_COPY : Remedies.forMismatch(host, reports);
         if (++mismatchTicks <= PATIENCE_TICKS) {
             return;
         }
-        boolean othersHaveState =
-                reports.values().stream().anyMatch(report -> report.live() && report.file() != FileStatus.MISMATCH);
         if (file != null && (othersHaveState || host.isOnlyVoter())) {
             file.rejectContent();
         } else if (isTimeToLogUnsettled()) {
-            LOG.error("Some znodes in this server's state file are missing or outdated, and no other member reports a"
-                    + " sound state to copy. This server keeps its state, and refuses clients. " + MISMATCH_REMEDY);
+            LOG.error(
+                    "Some znodes in this server's state file are missing or outdated, and no other member reports a"
+                            + " sound state to copy. This server keeps its state, and refuses clients. {}",
+                    remedy);
         }
     }
 
     /** Goes back from the newest sample to the first that a majority has decided. */
     private void compare(Map<Integer, DigestReport> reports) {
         List<Integer> memberIds = host.memberIds();
+        List<Integer> voterIds = host.voterIds();
         Set<Integer> agreedSince = new HashSet<>();
         Tally disputed = null;
+        boolean canDecide = true;
         for (Sample sample : samples.newestFirst()) {
-            Tally tally = Tally.of(sample, host.serverId(), memberIds, reports);
-            if (tally.isLost(memberIds.size())) {
+            Tally tally = Tally.of(sample, host.serverId(), memberIds, voterIds, reports);
+            if (tally.isLost()) {
                 host.diverged(sample.position(), tally.rivals());
                 return;
             }
             if (agreedSince.isEmpty() && disputed == null) {
                 countMatch(tally);
             }
-            if (tally.isWon(memberIds.size())) {
+            if (canDecide) {
+                opponents.removeIf(id -> tally.isWon() || tally.agreeing().contains(id));
+                canDecide = sample.key() != disputedKey;
+            }
+            if (tally.isWon()) {
                 logOutvoted(tally);
                 if (disputed != null && tally.differing().containsAll(disputed.differing())) {
                     disputed = null;
@@ -204,11 +244,23 @@ public final class DigestCheck {
             }
             agreedSince.addAll(tally.agreeing());
         }
-        if (disputed == null) {
+        updateOpponents(disputed, voterIds, reports);
+        if (disputed == null && opponents.isEmpty()) {
             endDispute();
         } else {
             continueDispute(disputed, reports);
         }
+    }
+
+    /** A server that is no voter any more, or knows that its file is wrong, has lost. */
+    private void updateOpponents(@Nullable Tally disputed, List<Integer> voterIds, Map<Integer, DigestReport> reports) {
+        opponents.removeIf(id -> !voterIds.isEmpty() && !voterIds.contains(id)
+                || reports.get(id) instanceof DigestReport report && report.file() == FileStatus.MISMATCH);
+        if (disputed != null) {
+            disputedKey = disputed.sample().key();
+            opponents.addAll(disputed.opponents());
+        }
+        opponents.endTick(PATIENCE_TICKS);
     }
 
     private void countMatch(Tally tally) {
@@ -236,34 +288,35 @@ public final class DigestCheck {
         outvoted = stillOutvoted;
     }
 
-    private void continueDispute(Tally tally, Map<Integer, DigestReport> reports) {
-        disputedWith = tally.differing();
-        if (disputeTicks == 0) {
+    /** @param tally null if the opponents are silent */
+    private void continueDispute(@Nullable Tally tally, Map<Integer, DigestReport> reports) {
+        Set<Integer> others = tally == null ? opponents.ids() : tally.differing();
+        remedy = Remedies.forDispute(tally, host, reports);
+        if (disputeTicks == 0 && tally != null) {
             host.checkpoint(); // a wrong read shows in the file only after its consequences are stored
         }
         if (disputeTicks++ % REPEAT_TICKS == PATIENCE_TICKS) {
-            checkFile(tally);
+            checkFile(others);
         }
         if (fileStatus != FileStatus.CHECKED) {
             return;
         }
-        if (tally.isLostAmongVoters() && isComplete(tally, reports)) {
+        if (tally != null && tally.isLostAmongVoters() && isComplete(tally, reports)) {
             host.diverged(tally.sample().position(), tally.rivals());
-        } else if (isTimeToLogUnsettled()) {
+        } else if (opponents.keepClientsOut() && isTimeToLogUnsettled()) {
             LOG.error(
-                    "This server's state differs from that of servers {} at {}, and neither a majority nor the file"
-                            + " checks have shown which is right. All keep their state, and refuse clients. "
-                            + DISPUTE_REMEDY,
-                    tally.differing(),
-                    tally.sample().position());
+                    "This server's state differs from that of servers {}, and neither a majority nor the file checks"
+                            + " have shown which is right. All keep their state, and refuse clients. {}",
+                    others,
+                    remedy);
         }
     }
 
-    private void checkFile(Tally tally) {
+    private void checkFile(Set<Integer> others) {
         if (file == null) {
             return;
         }
-        LOG.warn("This server's state differs from that of servers {}: checking the state file", tally.differing());
+        LOG.warn("This server's state differs from that of servers {}: checking the state file", others);
         int number = disputeNumber;
         file.check(() -> {
             if (number == disputeNumber && fileStatus == FileStatus.PRESUMED_SOUND) {
@@ -272,9 +325,9 @@ public final class DigestCheck {
         });
     }
 
-    /** Whether every member that reports has voted on this sample, and the winners have checked their files. */
+    /** Whether every voter that reports has voted on this sample, and the winners have checked their files. */
     private boolean isComplete(Tally tally, Map<Integer, DigestReport> reports) {
-        for (int id : host.memberIds()) {
+        for (int id : host.voterIds()) {
             DigestReport report = reports.get(id);
             boolean voteMissing = report != null && !tally.voters().contains(id);
             boolean checkMissing = report != null && tally.rivals().contains(id) && report.file() != FileStatus.CHECKED;
@@ -302,22 +355,23 @@ public final class DigestCheck {
         }
     }
 
-    /**
-     * Why this server may not take clients; null if it may. A dispute counts only once the reports on their way have
-     * had time to arrive, because a majority usually ends it at once.
-     */
+    /** Why this server may not take clients, in a view or outside one; null if it may. */
     public @Nullable RoleReport refusal() {
         if (fileStatus == FileStatus.MISMATCH) {
             return new RoleReport(
-                    "waiting", "some znodes in its state file are missing or outdated", MISMATCH_REMEDY + ".", false);
+                    "waiting", "some znodes in its state file are missing or outdated", remedy + ".", false);
         }
-        if (disputeTicks <= PATIENCE_TICKS) {
+        if (isFileSuspect) {
+            return new RoleReport(
+                    "waiting", "its state file was wrong before the restart", "Wait until it is checked.", false);
+        }
+        if (!opponents.keepClientsOut()) {
             return null;
         }
         return new RoleReport(
                 "waiting",
-                "its state differs from that of servers " + disputedWith + ", and no majority shows which is right",
-                DISPUTE_REMEDY + ".",
+                "its state differs from that of servers " + opponents.ids() + ", and no majority shows which is right",
+                remedy + ".",
                 false);
     }
 
