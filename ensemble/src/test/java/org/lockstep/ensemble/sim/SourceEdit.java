@@ -45,6 +45,7 @@ public record SourceEdit(Path file, String original, String replacement) {
         String module = switch (topPackage) {
             case "state" -> "state/machine";
             case "store" -> "state/store";
+            case "directory" -> "server/data-directory";
             case "files" -> "state/data-files";
             case "frontend", "replica", "node" -> "server/" + topPackage;
             case "server" -> "server/main";
