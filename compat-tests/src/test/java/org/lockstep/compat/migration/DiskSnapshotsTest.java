@@ -241,7 +241,8 @@ class DiskSnapshotsTest {
         ensemble.start(1, 2);
         ensemble.assertAllHave("old", "later");
         ensemble.assertMovedAside();
-        assertFalse(ensemble.isExpired(1, client));
+        // After a reboot, its disk looks like the newest of three copies.
+        assertEquals(kind == Kind.LOCKSTEP && !keepsRunning, ensemble.isExpired(1, client));
     }
 
     @Tag("release")
@@ -281,7 +282,7 @@ class DiskSnapshotsTest {
 
         restoreAll();
         ensemble.assertAllHave("old", "before4", "before1", "before2", "before3", "new");
-        assertFalse(ensemble.isExpired(1, unaware));
+        assertTrue(ensemble.isExpired(1, unaware));
         assertEquals(
                 SharedSettings.LEVEL_MAX,
                 FeatureLevelMark.read(ensemble.server(1).dataDir()));
