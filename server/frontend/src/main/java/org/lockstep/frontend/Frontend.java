@@ -35,6 +35,7 @@ import org.lockstep.frontend.connection.UnreadOutput;
 import org.lockstep.frontend.handover.ConnectionImport;
 import org.lockstep.frontend.handover.KeptClient;
 import org.lockstep.frontend.handover.KeptConnection;
+import org.lockstep.frontend.session.SessionUpdates;
 import org.lockstep.frontend.session.Sessions;
 import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
@@ -84,6 +85,7 @@ public final class Frontend implements ViewListener {
 
     // The parts that the server configures or queries.
     private final Sessions sessions;
+    private final SessionUpdates sessionUpdates;
     private final Authenticator authenticator;
     private final Pipeline pipeline;
     private final Replies replies;
@@ -137,7 +139,8 @@ public final class Frontend implements ViewListener {
         Refusals refusals = new Refusals();
         ConnectionLimits limits = new ConnectionLimits(this::options, refusals, clock);
         fullDisks = new FullDisks(order, options.serverId(), clock);
-        sessions = new Sessions(order, this::options, clock, fullDisks::reported);
+        sessions = new Sessions(order, this::options, clock);
+        sessionUpdates = new SessionUpdates(sessions, fullDisks::reported);
         authenticator = new Authenticator(this::options, stats);
         service = new SessionService(order, sessions, limits, authenticator, this::options, clock, lostWrites, tasks, loop);
 
@@ -163,7 +166,7 @@ public final class Frontend implements ViewListener {
         gauges.add("audit.percent", audit::usedPercent);
         clientMemory = new ClientMemory(state, options.limits(), open, gauges);
         state.limitMultiReads(options.limits().multiReads());
-        state.setSessionListener(sessions);
+        state.setSessionListener(sessionUpdates);
         order.setQuiet(() -> bursts.activity().isQuiet(clock.exactNanos()));
         order.setRoomMade(requests::roomMade);
         order.setAroundDelivery(clock::refresh, this::afterDelivery);
@@ -217,7 +220,7 @@ public final class Frontend implements ViewListener {
 
     public void setAudit(AuditLog log) {
         audit.setLog(log);
-        sessions.setAudit(log);
+        sessionUpdates.setAudit(log);
     }
 
     public void setOutages(Outages outages) {

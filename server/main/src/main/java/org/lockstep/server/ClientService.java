@@ -246,7 +246,7 @@ final class ClientService {
         EnsembleConfig ensemble = host.config().ensemble();
         main.run(() -> ensemble.voterIds().stream()
                 .filter(serverId -> serverId != ensemble.myId())
-                .forEach(serverId -> frontend.sessions().reportTo(serverId, sessions)));
+                .forEach(serverId -> frontend.sessions().handover().reportTo(serverId, sessions)));
     }
 
     void close() {

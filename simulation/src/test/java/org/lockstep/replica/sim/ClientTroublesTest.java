@@ -56,15 +56,15 @@ class ClientTroublesTest {
         AN_OUTAGE_RENEWS_NO_SESSION(
                 Scenario.CLIENTS_BACK_OFF_IN_AN_OUTAGE,
                 "backs off loses its session",
-                edit("frontend/session/Sessions", "if (isOnSchedule(session))", "if (false)")),
+                edit("frontend/session/ExpiryRules", "return isOnSchedule ?", "return false ?")),
         AN_OUTAGE_RENEWS_EVERY_SESSION(
                 Scenario.CLIENTS_BACK_OFF_IN_AN_OUTAGE,
                 "a client that had hung up",
-                edit("frontend/session/Sessions", "if (isOnSchedule(session))", "if (true)")),
+                edit("frontend/session/ExpiryRules", "return isOnSchedule ?", "return true ?")),
         AN_OUTAGE_RESTARTS_THE_TIMEOUT(
                 Scenario.DISKS_HANG_AFTER_A_DEATH,
                 OUTLIVES,
-                edit("frontend/session/LocalSession", "Math.min(timeoutMillis, reconnectMillis)", "timeoutMillis"));
+                edit("frontend/session/ExpiryRules", "Math.min(timeoutMillis, reconnectMillis)", "timeoutMillis"));
 
         private final ScriptedFault planted;
 

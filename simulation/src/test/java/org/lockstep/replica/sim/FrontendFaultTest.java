@@ -19,7 +19,7 @@ class FrontendFaultTest {
                 "a barrier at .* is over, and server \\d+ has not flushed"),
         READ_OF_HALF_A_MULTI(Mode.CONTENTION_WITH_MULTIS, "ReadStage",
                 "state.isInTheWayOf(read.opcode(), read.buffer(), read.offset(), read.length())", "false", "sees half a multi"),
-        ORPHANS_UNGUARDED("session/Sessions", " || isGuardian(owner));", ");", "sessions do not end"),
+        ORPHANS_UNGUARDED("session/GuardedSessions", " || isGuardian(owner));", ");", "sessions do not end"),
         REQUESTS_KEEP_NOBODY_ALIVE("RequestHandler", "connection.session().requestArrived(clock);", "", "expires \\d+ ms after an answer"),
         NOBODY_HEARS_THAT_EPHEMERALS_GO("connection/Connection", "channel.event(type, path, zxid);",
                 "if (!path.startsWith(\"/e\")) channel.event(type, path, zxid);", "is not told that .* went with its session"),

@@ -14,7 +14,7 @@ import org.lockstep.replica.sim.SessionOutages.Scenario;
 @Tag("slow")
 class SessionOutagesTest {
     private static final int SEEDS = 6;
-    private static final String SESSIONS = "frontend/session/Sessions";
+    private static final String PAUSES = "frontend/session/ServerPauses";
     private static final String STALL = "replica/view/WriteStall";
     private static final String LOST = "has lost its session";
     private static final String IN_THE_WAY = "the old znode is in the way";
@@ -23,19 +23,23 @@ class SessionOutagesTest {
     enum Fault {
         STALLED_SERVERS_LEAVE_THE_BALANCER(
                 Scenario.DISKS_HANG, LOST, STALL, "otherVoters().noneMatch(this::isHealthy)"),
-        TIME_RUNS_IN_A_STALL(Scenario.DISKS_HANG_AND_NOBODY_IS_READY, LOST, SESSIONS, "outages.isStalled()"),
+        TIME_RUNS_IN_A_STALL(
+                Scenario.DISKS_HANG_AND_NOBODY_IS_READY, LOST, "frontend/session/TimerStops", "outages.isStalled()"),
         A_DISK_WAIT_COUNTS(Scenario.DISK_BLOCKS_THE_MAIN_LOOP, LOST, STALL, "lastTroubleAt() >= sinceNanos"),
         OTHER_SERVERS_ARE_NOT_ASKED(
                 Scenario.A_MAJORITY_PAUSES, LOST, STALL, "!otherVoters().allMatch(this::isHealthy)"),
         A_PAUSE_NEVER_COUNTS(
-                Scenario.CLIENTS_DIE_BEFORE_A_SHORT_PAUSE, "live too long", SESSIONS, "pause.finishReading(now)"),
+                Scenario.CLIENTS_DIE_BEFORE_A_SHORT_PAUSE, "live too long", PAUSES, "pause.finishReading(now)"),
         AN_OLD_PING_REVIVES_A_SESSION(
-                Scenario.ALL_PAUSE, IN_THE_WAY, "frontend/session/ServerPause", "outlasts(session.timeoutMillis)"),
+                Scenario.ALL_PAUSE,
+                IN_THE_WAY,
+                "frontend/session/ExpiryRules",
+                "pause.minMillis() >= timer.timeoutMillis()"),
         NEW_SESSIONS_DO_NOT_WAIT(
                 Scenario.ALL_PAUSE,
                 IN_THE_WAY,
-                SESSIONS,
-                "pause.outlasts(options.get().negotiate(requestedTimeoutMillis))"),
+                "frontend/session/Sessions",
+                "pauses.holdsNewSession(options.get().negotiate(requestedTimeoutMillis))"),
         COLD_TABLES_GO_UNNOTICED(
                 Scenario.TABLES_ARE_COLD, "a cold server is ready", STALL, "cold && view.role().servesClients()");
 

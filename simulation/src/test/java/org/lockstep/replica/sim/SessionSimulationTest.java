@@ -31,8 +31,8 @@ class SessionSimulationTest {
         A_REPLAY_NEEDS_AS_LONG_AS_LIVE_EVENTS(
                 REPEATED, "connection/EventReceipts", "REPLAY_READ_MILLIS = 1000", "REPLAY_READ_MILLIS = 60_000"),
         ACKNOWLEDGED_COUNTS_AS_READ(MISSED, "connection/EventReceipts", "2L * timeoutMillis / 3", "0"),
-        NEW_MEMBERS_START_A_FULL_TIMEOUT(LATE, "session/Sessions", "joins && session.isOrphan", "false"),
-        A_LOST_MAJORITY_RESTARTS_THE_TIMERS(LATE, "session/LocalSession", "if (heardSinceOutage)", "if (true)");
+        NEW_MEMBERS_START_A_FULL_TIMEOUT(LATE, "session/ExpiryRules", "joins && isOrphan", "false"),
+        A_LOST_MAJORITY_RESTARTS_THE_TIMERS(LATE, "session/ExpiryRules", "if (timer.heardSinceOutage())", "if (true)");
 
         private final String violation;
         private final String source;

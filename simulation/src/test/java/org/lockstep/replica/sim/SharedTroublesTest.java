@@ -26,7 +26,7 @@ class SharedTroublesTest {
         CUT_OFF_SERVER_HOLDS_FOR_EVER(
                 Scenario.LASTING_PARTITION,
                 "stays with a server",
-                edit("frontend/session/Sessions", "holdClients(now);", "")),
+                edit("frontend/session/Sessions", "holdClients(view, now);", "")),
         EVERY_SLOW_MEMBER_LEAVES(
                 Scenario.CRASH_ON_SLOW_DISKS,
                 "no write completes",
@@ -61,7 +61,7 @@ class SharedTroublesTest {
         A_REPORT_JUST_MISSES_THE_NEXT_PING(
                 Scenario.BLIP_OF_AN_OBSERVER,
                 DISCONNECTED,
-                edit("frontend/session/Sessions", "PING_JITTER_MILLIS = 250", "PING_JITTER_MILLIS = 0")),
+                edit("frontend/session/ReportSchedule", "PING_JITTER_MILLIS = 250", "PING_JITTER_MILLIS = 0")),
         STANDBY_GIVES_UP_ON_EVERY_FEEDER(
                 Scenario.STANDBY_ON_SLOW_DISKS,
                 "does not catch up",
@@ -83,7 +83,7 @@ class SharedTroublesTest {
                 "is answered",
                 edit(
                         "frontend/session/Sessions",
-                        "outages.hasExited(process.serverId(), process.incarnation())",
+                        "stops.outages().hasExited(process.serverId(), process.incarnation())",
                         "true")),
         RENEWS_BESIDE_A_SERVER_THAT_SEEMED_TO_EXIT(
                 Scenario.MOVE_INTO_A_PARTITION,

@@ -92,7 +92,7 @@ public final class ConnectionExport {
         if (overLimit > 0) {
             LOG.warn("{} clients must reconnect: passing their watches on would need a larger heap", overLimit);
         }
-        sessions.confirmConnected(() -> sessionsConfirmed = true);
+        sessions.handover().confirmConnected(() -> sessionsConfirmed = true);
         scheduleCheck();
     }
 
@@ -175,7 +175,7 @@ public final class ConnectionExport {
                 return false;
             }
         }
-        return !connection.hasSession() || sessions.canMove(connection);
+        return !connection.hasSession() || sessions.handover().canMove(connection);
     }
 
     private static boolean canBeRepeated(Request request) {
@@ -202,7 +202,7 @@ public final class ConnectionExport {
 
     private KeptClient describe(Connection connection) {
         return new KeptClient(
-                sessions.keep(connection),
+                sessions.handover().keep(connection),
                 order.state().lastZxid(),
                 connection.flags,
                 connection.identities(),

@@ -1,7 +1,9 @@
 package org.lockstep.frontend.session;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -15,9 +17,16 @@ import java.util.function.Consumer;
 final class ExpiryQueue {
     private final long tickMillis;
     private final TreeMap<Long, List<LocalSession>> buckets = new TreeMap<>();
+    /** Were due, and wait for a marker. */
+    private final List<LocalSession> suspects = new ArrayList<>();
+    private boolean wasDisturbed;
 
     ExpiryQueue(long tickMillis) {
         this.tickMillis = tickMillis;
+    }
+
+    long tickMillis() {
+        return tickMillis;
     }
 
     void add(LocalSession session) {
@@ -37,6 +46,49 @@ final class ExpiryQueue {
 
     void clear() {
         buckets.clear();
+        suspects.clear();
+    }
+
+    /** Sorts all sessions in anew, because some have become due earlier. */
+    void refill(Collection<LocalSession> sessions) {
+        Set<LocalSession> waiting = Set.copyOf(suspects);
+        buckets.clear();
+        sessions.stream().filter(session -> !waiting.contains(session)).forEach(this::add);
+    }
+
+    /** Makes suspects of the sessions that are due, and returns whether there are any. */
+    boolean suspectDue(long nowMillis, int countMax) {
+        advance(nowMillis, countMax, suspects::add);
+        return hasSuspects();
+    }
+
+    boolean hasSuspects() {
+        return !suspects.isEmpty();
+    }
+
+    boolean hasSuspectDueBy(long millis) {
+        return suspects.stream().anyMatch(session -> dueMillis(session) <= millis);
+    }
+
+    List<LocalSession> takeSuspects() {
+        List<LocalSession> taken = List.copyOf(suspects);
+        suspects.clear();
+        return taken;
+    }
+
+    /** A view has begun, or this process was paused, so handshakes may be waiting here or at other servers. */
+    void disturb() {
+        wasDisturbed = true;
+    }
+
+    /** Whether that has happened since the tick that found the suspects began. */
+    boolean wasDisturbed() {
+        return wasDisturbed;
+    }
+
+    /** To be called when a tick begins. */
+    void forgetDisturbance() {
+        wasDisturbed &= hasSuspects();
     }
 
     /**

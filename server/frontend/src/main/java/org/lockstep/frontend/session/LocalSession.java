@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.connection.ClientSession;
 import org.lockstep.frontend.connection.Connection;
 import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.frontend.session.ExpiryRules.Client;
 import org.lockstep.frontend.session.ReadOnlySessions.Origin;
 import org.lockstep.state.acl.Identities;
 
@@ -18,10 +19,6 @@ import org.lockstep.state.acl.Identities;
 final class LocalSession implements ClientSession {
     /** A time before any that the monotonic clock gives. */
     static final long NEVER = Long.MIN_VALUE / 2;
-    /** Covers a client's sleep between two attempts to connect, and the time that an outage takes to be noticed. */
-    private static final int RECONNECT_MILLIS_MIN = 3_000;
-    /** After a longer outage, clients have backed off, and load balancers have to probe the server again. */
-    private static final int RECONNECT_MILLIS_MAX = 10_000;
 
     final long id;
     final int timeoutMillis;
@@ -29,7 +26,7 @@ final class LocalSession implements ClientSession {
     final long beganMillis;
     /** Null for an ordinary session. */
     private final @Nullable Origin readOnlyOrigin;
-    /** By the monotonic clock. */
+    /** The start of its {@link #timer}, whose parts are fields so that a request allocates nothing. */
     long lastHeardMillis;
     /** The wall clock at its client's last request, or 0. Unlike {@link #lastHeardMillis}, no outage moves it. */
     long lastContactMillis;
@@ -37,7 +34,7 @@ final class LocalSession implements ClientSession {
     Identities lastIdentities = Identities.NONE;
     /** See {@link #answered}. */
     long firstAnswerMillis = NEVER;
-    /** The value of {@link #lastHeardMillis} when the session was due, but a late marker left its expiry in doubt. */
+    /** The value of {@link #lastHeardMillis} when the session was due, but a marker left its expiry in doubt. */
     long doubtedMillis = Long.MIN_VALUE;
     /** Null while no client is connected. */
     @Nullable
@@ -49,12 +46,9 @@ final class LocalSession implements ClientSession {
     /** Null unless its last handshake was with this process, which then knows best how long it has been silent. */
     @Nullable
     InetSocketAddress clientAddress;
-    /** Whether its client has given a sign of life since an outage last gave it time to reconnect. */
-    boolean heardSinceOutage = true;
-    /**
-     * Whether it was an orphan when this server joined the view, and has been silent since. See {@link SilenceReports}.
-     */
-    boolean takesSilence;
+
+    private boolean heardSinceOutage = true;
+    private boolean takesSilence;
     /** Whether it is in the {@link ExpiryQueue}, or was taken from there and is being checked. */
     boolean scheduled;
     /** Whether a request has arrived since the last report. */
@@ -110,7 +104,7 @@ final class LocalSession implements ClientSession {
 
     @Override
     public long dueMillis(long tickMillis) {
-        return ((lastHeardMillis + timeoutMillis) / tickMillis + 1) * tickMillis;
+        return ExpiryRules.dueMillis(lastHeardMillis, timeoutMillis, tickMillis);
     }
 
     @Override
@@ -159,23 +153,25 @@ final class LocalSession implements ClientSession {
         answerUntilNanos = Math.min(nowNanos, confirmedNanos + thirdOfTimeoutNanos()) + thirdOfTimeoutNanos();
     }
 
-    /**
-     * Gives back the time that an outage took, and leaves the client enough to reconnect. A silent client gets the
-     * latter only once, or repeated outages would keep a dead session alive.
-     */
-    void resumeAfter(long outageMillis, long nowMillis) {
-        lastHeardMillis = Math.min(nowMillis, lastHeardMillis + outageMillis);
-        if (heardSinceOutage) {
-            heardSinceOutage = false;
-            long reconnectMillis = Math.min(RECONNECT_MILLIS_MIN + outageMillis, RECONNECT_MILLIS_MAX);
-            long leftMillis = Math.min(timeoutMillis, reconnectMillis);
-            lastHeardMillis = Math.max(lastHeardMillis, nowMillis + leftMillis - timeoutMillis);
-        }
+    SessionTimer timer() {
+        return new SessionTimer(timeoutMillis, lastHeardMillis, heardSinceOutage, takesSilence);
     }
 
-    /** Whether no ping was overdue at that time. Idle clients ping after a third or two fifths of their timeout. */
-    boolean hadPingedBy(long millis) {
-        return millis - lastHeardMillis <= timeoutMillis / 2;
+    void setTimer(SessionTimer timer) {
+        lastHeardMillis = timer.startMillis();
+        heardSinceOutage = timer.heardSinceOutage();
+        takesSilence = timer.takesSilence();
+    }
+
+    void apply(TimerEvent event) {
+        setTimer(ExpiryRules.next(timer(), client(), event));
+    }
+
+    private Client client() {
+        if (connection == null) {
+            return isOrphan ? Client.ELSEWHERE : Client.DISCONNECTED;
+        }
+        return isKeptWaiting() ? Client.KEPT_WAITING : Client.CONNECTED;
     }
 
     boolean wasConnectedHere() {
@@ -210,6 +206,13 @@ final class LocalSession implements ClientSession {
         clientAddress = newConnection.channel.remoteAddress();
         newConnection.setSession(this);
         return true;
+    }
+
+    /** It is ending. Closes its connection after the pending output, unless that waits for the reply to a close. */
+    void hangUp() {
+        if (connection != null && !connection.closesSession()) {
+            connection.closeAfterOutput();
+        }
     }
 
     /** Closes its connection, if it has one. */

@@ -78,7 +78,7 @@ public final class ReadOnlySessions {
     /** Closes connections that have been silent for their timeout. */
     public void tick() {
         expiry.advance(clock.nowMillis(), Integer.MAX_VALUE, LocalSession::dismiss);
-        if (expiry.hasDueBy(clock.nowMillis() + Sessions.IDLE_TICK_MILLIS_MAX)) {
+        if (expiry.hasDueBy(clock.nowMillis() + SessionTicks.IDLE_MILLIS_MAX)) {
             clock.requestTick();
         }
     }

@@ -61,12 +61,7 @@ final class ServerPause {
         return minMillis >= timeoutMillis;
     }
 
-    /** Counts the pause against a session whose client has left. */
-    void charge(LocalSession session, long tickMillis) {
-        if (!session.isOrphan && outlasts(session.timeoutMillis)) {
-            session.lastHeardMillis = endMillis - session.timeoutMillis - tickMillis;
-        } else if (session.lastHeardMillis < endMillis) {
-            session.lastHeardMillis -= leftOutMillis;
-        }
+    TimerEvent counted(long tickMillis) {
+        return new TimerEvent.PauseCounted(endMillis, minMillis, leftOutMillis, tickMillis);
     }
 }

@@ -102,7 +102,8 @@ final class SessionReports {
         renewedMillis = now;
         long nowNanos = clock.exactNanos();
         List<LocalSession> due = sessions.stream()
-                .filter(session -> session.connection != null && (session.confirming || session.hadPingedBy(now)))
+                .filter(session -> session.connection != null)
+                .filter(session -> session.confirming || ExpiryRules.hadPingedBy(session.timer(), now))
                 .filter(session -> nowNanos - session.confirmedNanos > session.thirdOfTimeoutNanos() * 3 / 4)
                 .toList();
         Renewals.Keepers members = renewals.keepers(view, List.of());

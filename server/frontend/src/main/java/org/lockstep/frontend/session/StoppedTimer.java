@@ -10,9 +10,13 @@ record StoppedTimer(LocalSession session, SessionOwner owner, long stoppedMillis
     void resumeIn(LocalSession next, SessionOwner currentOwner, long nowMillis) {
         if (next.attach == session.attach && currentOwner.equals(owner)) {
             next.clientAddress = session.clientAddress;
-            next.lastHeardMillis = session.lastHeardMillis;
-            next.heardSinceOutage = session.heardSinceOutage;
-            next.resumeAfter(Math.max(0, nowMillis - stoppedMillis), nowMillis);
+            SessionTimer timer = session.timer();
+            next.setTimer(new SessionTimer(
+                    timer.timeoutMillis(),
+                    timer.startMillis(),
+                    timer.heardSinceOutage(),
+                    next.timer().takesSilence()));
+            next.apply(new TimerEvent.Resumed(Math.max(0, nowMillis - stoppedMillis), nowMillis));
         }
     }
 }
