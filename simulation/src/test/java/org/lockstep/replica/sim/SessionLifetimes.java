@@ -43,6 +43,7 @@ final class SessionLifetimes {
 
     private final Simulation simulation;
     private final Map<Long, Unserved> sessions = new TreeMap<>();
+    private final Map<Long, Long> trustedUntil = new TreeMap<>();
     private long viewId;
     /** A large session ends in steps, whose time does not count as long as they delete ephemerals. */
     private long ephemerals;
@@ -56,8 +57,22 @@ final class SessionLifetimes {
         sessions.put(sessionId, new Unserved());
     }
 
+    /** A client has received something, even the answer to its handshake, and relies on its session for a while. */
+    void trusts(long sessionId, int timeoutMillis) {
+        trustedUntil.put(sessionId, simulation.world().now() + 2 * timeoutMillis * MILLI / 3);
+    }
+
+    /** No lock passes on while its holder relies on it. */
+    private void checkTrust() {
+        trustedUntil.values().removeIf(until -> until <= simulation.world().now());
+        for (long id : trustedUntil.keySet()) {
+            require(!simulation.checker().isOver(id), "session 0x%x expires while its client trusts it", id);
+        }
+    }
+
     /** To be called every {@link #SAMPLE_NANOS}. */
     void sample() {
+        checkTrust();
         ViewRecord view = workingView();
         if (view == null) {
             sessions.values().forEach(SessionLifetimes::noteOutage);

@@ -51,7 +51,12 @@ final class SharedTroubles {
         /** Clients that never ping move at all phases of an fsync. */
         MOVES_ON_SLOW_DISKS,
         OBSERVER_ON_SLOW_DISKS,
-        /** The view change outlasts a session's timeout, and the dead member confirms none. */
+        FAR_OBSERVER_ON_SLOW_DISKS,
+        /** A dead client's session ends two commits after it is due. */
+        DEATH_ON_SLOW_DISKS,
+        /** The clients of the survivors move while the dead member holds up all commits. */
+        RECONNECTION_IN_A_VIEW_CHANGE,
+        /** The view change outlasts a session's timeout. The observer's clients have to move, and keep their sessions. */
         CRASH_BESIDE_AN_OBSERVER,
         /** A member's own slot waits for its disk, which the others must not take for a broken link. */
         UNSYNCED_WRITES_ON_SLOW_DISKS,
@@ -69,6 +74,8 @@ final class SharedTroubles {
         MOVE_BETWEEN_PARTITIONS,
         /** The same, but the next server has seen an earlier process of that observer exit. */
         MOVE_FROM_A_RESTARTED_OBSERVER,
+        /** A client returns late to a host that then hangs. To all others, its last server seems to have exited. */
+        MOVE_AFTER_A_PROXY_FAILS,
         /** Its clients cannot be answered early, but those of other servers can. */
         MOVE_BESIDE_A_SILENT_OBSERVER,
         /** The clients of a server that stays cut off must move in time. */
@@ -189,6 +196,10 @@ final class SharedTroubles {
             case MOVES_ON_SLOW_DISKS -> moveOnSlowDisks();
             case STANDBY_ON_SLOW_DISKS -> machines.forEach(this::standbyOnSlowDisks);
             case OBSERVER_ON_SLOW_DISKS -> slowDisks(8500 * MILLI, () -> pass(TROUBLE_NANOS));
+            case FAR_OBSERVER_ON_SLOW_DISKS -> slowDownBesideFarObserver();
+            case DEATH_ON_SLOW_DISKS -> dieOnSlowDisks(victim);
+            case RECONNECTION_IN_A_VIEW_CHANGE -> slowDisks(3 * SECOND, () -> reconnectInViewChange(victim));
+            case MOVE_AFTER_A_PROXY_FAILS -> moveAfterProxyFails(victim);
             case CRASH_BESIDE_AN_OBSERVER -> slowDisks(5500 * MILLI, () -> crashBesideObserver(victim));
             case UNSYNCED_WRITES_ON_SLOW_DISKS -> slowDownRepeatedly();
             case CRASH_DURING_A_LONG_REQUEST -> crashDuringLongRequest(victim);
@@ -203,9 +214,11 @@ final class SharedTroubles {
         }
     }
 
+    /** On slow disks, an observer needs every member to confirm its sessions. */
     private void crash(Machine victim) {
+        int voters = simulation.config().voters();
         clients.stream()
-                .filter(client -> client.serverId() == victim.serverId())
+                .filter(client -> client.serverId() == victim.serverId() || hadSlowWrites && client.serverId() > voters)
                 .forEach(excused::add);
         victim.kill(false);
     }
@@ -248,6 +261,59 @@ final class SharedTroubles {
         pass(between(1000, 10_000));
         crash(victim);
         pass(2 * TROUBLE_NANOS);
+    }
+
+    private void slowDownBesideFarObserver() {
+        simulation.network().setDistance(4, 250 * MILLI);
+        pass(5 * SECOND);
+        slowDisks(8500 * MILLI, () -> pass(TROUBLE_NANOS));
+    }
+
+    private void dieOnSlowDisks(Machine machine) {
+        SteadyClient holder = new SteadyClient(simulation, machine.serverId(), Work.READS);
+        pass(SECOND);
+        slowDisks(3 * SECOND, () -> {
+            pass(between(6000, 12_000));
+            long sentAt = holder.sentAt();
+            holder.leave();
+            world.runTo(() -> !machine.state().hasSession(holder.sessionId()), 2 * TROUBLE_NANOS);
+            long lateNanos = world.now() - sentAt - SteadyClient.TIMEOUT_MILLIS * MILLI;
+            long commitNanos = 2 * 3100 * MILLI; // the fsync in flight, and its own
+            System.out.println("LATE " + lateNanos / MILLI);
+            require(lateNanos <= 2 * SECOND + 2 * commitNanos, "a lock passes on %d ms late", lateNanos / MILLI);
+        });
+    }
+
+    private void reconnectInViewChange(Machine victim) {
+        pass(between(6000, 9000));
+        List<SteadyClient> moving = clients.stream()
+                .filter(client -> client.serverId() != victim.serverId())
+                .toList();
+        crash(victim);
+        pass(SECOND);
+        excused.addAll(moving);
+        moving.forEach(client -> client.moveTo(1 + victim.serverId() % machines.size()));
+        pass(2 * SECOND);
+        require(moving.stream().allMatch(SteadyClient::isConnected), "a client cannot reconnect%n%s", simulation);
+        pass(TROUBLE_NANOS);
+    }
+
+    private void moveAfterProxyFails(Machine last) {
+        Machine next = machines.get(last.serverId() % machines.size());
+        SteadyClient holder = new SteadyClient(simulation, last.serverId(), Work.READS);
+        excused.addAll(clients);
+        slowDisks(1500 * MILLI, () -> {
+            pass(8 * SECOND);
+            holder.stayAway(16 * SECOND);
+            pass(14_900 * MILLI);
+            machines.stream().filter(other -> other != last).forEach(other -> failProxy(last, other.serverId()));
+            world.runTo(holder::isConnected, 2 * SECOND);
+            next.standStill(TROUBLE_NANOS);
+            holder.leave();
+            simulation.network().heal();
+        });
+        pass(2 * TROUBLE_NANOS);
+        require(!last.state().hasSession(holder.sessionId()), "a dead session lives%n%s", simulation);
     }
 
     private void slowDownRepeatedly() {

@@ -42,10 +42,10 @@ class SharedTroublesTest {
                 Scenario.OBSERVER_ON_SLOW_DISKS,
                 DISCONNECTED,
                 edit("frontend/session/SessionReports", "STUCK_MILLIS = 500", "STUCK_MILLIS = 500_000")),
-        OBSERVER_WAITS_FOR_A_DEAD_MEMBER(
-                Scenario.CRASH_BESIDE_AN_OBSERVER,
-                DISCONNECTED,
-                edit("frontend/session/Renewals", "sessions.hasExited(process)", "false")),
+        CLIENTS_WAIT_FOR_A_DEAD_MEMBER(
+                Scenario.RECONNECTION_IN_A_VIEW_CHANGE,
+                "cannot reconnect",
+                edit("frontend/session/OwnerRenewals", "&& session.wasTimedOnlyHere", "&& false")),
         OBSERVER_GIVES_UP_ON_IDLE_CLIENTS(
                 Scenario.BLIP_OF_AN_OBSERVER,
                 DISCONNECTED,
@@ -78,21 +78,9 @@ class SharedTroublesTest {
                 Scenario.UNEVEN_END_OF_A_BLIP,
                 "the view has changed",
                 List.of(PlantedBug.edit("election/HealthMonitor", "context.diskPace.isViewChangeCostly()", "false"))),
-        LEAVES_OUT_A_SILENT_SERVER(
-                Scenario.MOVE_BETWEEN_PARTITIONS,
-                "is answered",
-                edit(
-                        "frontend/session/Sessions",
-                        "stops.outages().hasExited(process.serverId(), process.incarnation())",
-                        "true")),
-        RENEWS_BESIDE_A_SERVER_THAT_SEEMED_TO_EXIT(
-                Scenario.MOVE_INTO_A_PARTITION,
-                "is answered",
-                edit("frontend/session/Renewals", "keepers.exitedIds(), attaches", "Set.of(), attaches")),
-        AN_EARLIER_PROCESS_COUNTS_AS_EXITED(
-                Scenario.MOVE_FROM_A_RESTARTED_OBSERVER,
-                "is answered",
-                List.of(PlantedBug.edit("context/Peers", " && peer.member.incarnation() == incarnation", ""))),
+        LEAVES_OUT_A_SILENT_SERVER(Scenario.MOVE_BETWEEN_PARTITIONS, "is answered", withoutTheLastServer()),
+        LEAVES_OUT_A_SERVER_THAT_SEEMS_TO_HAVE_EXITED(
+                Scenario.MOVE_AFTER_A_PROXY_FAILS, "while its client trusts it", withoutTheLastServer()),
         ALL_CLIENTS_WAIT_FOR_A_SILENT_SERVER(
                 Scenario.MOVE_BESIDE_A_SILENT_OBSERVER,
                 "cannot reconnect",
@@ -109,6 +97,10 @@ class SharedTroublesTest {
 
         Fault(Scenario scenario, String violation, List<SourceEdit> edits) {
             planted = new ScriptedFault(SharedTroubles.class, scenario, violation, edits);
+        }
+
+        private static List<SourceEdit> withoutTheLastServer() {
+            return edit("frontend/session/Renewals", "serverIds.add(owner.serverId())", "serverIds.remove(owner.serverId())");
         }
     }
 

@@ -64,6 +64,11 @@ final class SteadyClient {
         return line != null && line.isWelcome;
     }
 
+    /** When it last sent something; only while it is connected. */
+    long sentAt() {
+        return line.sentAt;
+    }
+
     int disconnections() {
         return disconnections;
     }
@@ -180,6 +185,7 @@ final class SteadyClient {
                 askedAt = 0;
             }
             simulation.lifetimes().served(sessionId);
+            simulation.lifetimes().trusts(sessionId, TIMEOUT_MILLIS);
         }
     }
 }

@@ -24,7 +24,7 @@ import org.lockstep.wire.door.Refusal;
  * meanwhile, so its session is renewed as if they had been.
  *
  * <p>A client trusts its session after any reply. So this server first asks every server that could expire the
- * session to renew it: the members, and the one that had the client. It leaves out only those that have exited.
+ * session to renew it: the members, and the one that had the client. See {@link Renewals}.
  */
 @NullMarked
 final class EarlyAnswers {
@@ -133,28 +133,25 @@ final class EarlyAnswers {
                 .limit(Renewals.MAX_SESSIONS)
                 .toList();
         // A silent server must hold up only its own clients. The others share a question, because notes are limited.
-        Map<SessionOwner, Renewals.Keepers> ofOwner = new HashMap<>();
-        Map<Renewals.Keepers, List<Handshake>> groups = new LinkedHashMap<>();
+        Map<SessionOwner, Set<Integer>> ofOwner = new HashMap<>();
+        Map<Set<Integer>, List<Handshake>> groups = new LinkedHashMap<>();
         for (Handshake handshake : asked) {
-            Renewals.Keepers keepers = ofOwner.computeIfAbsent(
+            Set<Integer> keepers = ofOwner.computeIfAbsent(
                     state.sessionOwner(handshake.sessionId),
                     owner -> sessions.renewals().keepers(view, List.of(owner)));
-            if (keepers != null) {
-                groups.computeIfAbsent(keepers, unused -> new ArrayList<>()).add(handshake);
-            }
+            groups.computeIfAbsent(keepers, unused -> new ArrayList<>()).add(handshake);
         }
         groups.forEach((keepers, handshakes) -> ask(view, keepers, handshakes, now));
     }
 
-    private void ask(EnsembleView view, Renewals.Keepers keepers, List<Handshake> asked, long now) {
+    private void ask(EnsembleView view, Set<Integer> keepers, List<Handshake> asked, long now) {
         Renewals renewals = sessions.renewals();
         askedNanos = now;
         List<Handshake> fresh =
                 asked.stream().filter(handshake -> !handshake.isAnnounced).toList();
         if (!fresh.isEmpty()) {
             fresh.forEach(handshake -> handshake.isAnnounced = true);
-            renewals.announce(
-                    keepers.askedIds(), fresh.stream().map(this::attachOf).toList());
+            renewals.announce(keepers, fresh.stream().map(this::attachOf).toList());
         }
         List<Attach> own = renewals.renew(asked.stream().map(this::attachOf).toList());
         renewals.ask(view, keepers, own, (renewed, sinceNanos) -> answer(asked, renewed, sinceNanos));

@@ -143,6 +143,7 @@ final class GuardedSessions {
     private void timeOrReport(LocalSession session) {
         session.timedHere = isGuardian(state.sessionOwner(session.id));
         if (!session.timedHere) {
+            session.wasTimedOnlyHere = false;
             mustReport = true;
             ticks.request();
         }

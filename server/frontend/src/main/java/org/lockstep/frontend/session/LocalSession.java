@@ -41,6 +41,8 @@ final class LocalSession implements ClientSession {
     Connection connection;
     /** Whether this server times it as a member. If not, it reports the signs of life to the members. */
     boolean timedHere = true;
+    /** Whether this process has been its owner and a member ever since the attach. */
+    boolean wasTimedOnlyHere;
     /** Whether its owner is another process, which is not in the view. */
     boolean isOrphan;
     /** Null unless its last handshake was with this process, which then knows best how long it has been silent. */

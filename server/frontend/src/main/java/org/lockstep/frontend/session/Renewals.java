@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.view.EnsembleView;
@@ -21,10 +20,10 @@ import org.lockstep.state.sessions.SessionOwner;
 
 /**
  * Asks other servers directly to restart the timeouts of sessions. It takes the place of a commit while those are slow.
- * A server that confirms a session does not expire it within a timeout from the question. Older releases do not answer.
+ * A server that confirms a session does not expire it within a timeout from the question.
  *
- * <p>Only a server that has exited is left out. A silent one may be behind a partition, and expire the sessions when
- * that shifts. A failed proxy can look like an exit, so a server that hears one that was left out renews nothing.
+ * <p>Every server that could expire a session must confirm it, even one that seems to have exited, because a failed
+ * proxy looks the same. Only {@link OwnerRenewals} needs fewer.
  */
 @NullMarked
 final class Renewals {
@@ -47,14 +46,15 @@ final class Renewals {
     record Attach(long sessionId, int counter) {}
 
     interface Listener {
-        /** Every server that was asked has renewed these sessions, at that time or later. */
+        /** No other server expires these sessions within a timeout from that time. It may be called repeatedly. */
         void renewed(Set<Attach> sessions, long askedNanos);
     }
 
     private record Round(long askedNanos, Set<Attach> renewed, Set<Integer> missingIds, Listener listener) {}
 
     private final RequestOrder order;
-    private final Sessions sessions;
+    private final GuardedSessions guarded;
+    private final OwnerRenewals asOwner;
     private final int ownId;
     private final FrontendClock clock;
     private final LongConsumer moved;
@@ -62,51 +62,54 @@ final class Renewals {
     private long lastRound;
 
     /** @param moved is told of each session that has a new connection at another server */
-    Renewals(RequestOrder order, Sessions sessions, int ownId, FrontendClock clock, LongConsumer moved) {
+    Renewals(
+            RequestOrder order,
+            GuardedSessions guarded,
+            OwnerRenewals asOwner,
+            int ownId,
+            FrontendClock clock,
+            LongConsumer moved) {
         this.order = order;
-        this.sessions = sessions;
+        this.guarded = guarded;
+        this.asOwner = asOwner;
         this.ownId = ownId;
         this.clock = clock;
         this.moved = moved;
         lastRound = clock.exactNanos(); // so that no answer to an earlier process matches
     }
 
-    /** The other servers that could expire a session. */
-    record Keepers(Set<Integer> askedIds, Set<Integer> exitedIds) {}
-
     /**
-     * The members and these servers, or null if this server is outside the view and every member has exited.
+     * The other servers that could expire a session.
      *
      * @param owners the processes that had the clients
      */
-    @Nullable
-    Keepers keepers(EnsembleView view, Collection<SessionOwner> owners) {
-        List<SessionOwner> processes = new ArrayList<>(owners);
-        view.members().forEach(member -> processes.add(new SessionOwner(member.serverId(), member.incarnation())));
-        Set<Integer> askedIds = new TreeSet<>();
-        Set<Integer> exitedIds = new TreeSet<>();
-        for (SessionOwner process : processes) {
-            if (process.serverId() != ownId && !process.equals(SessionOwner.NOBODY)) {
-                (sessions.hasExited(process) ? exitedIds : askedIds).add(process.serverId());
-            }
-        }
-        boolean hasMember =
-                view.isMember() || view.members().stream().anyMatch(member -> askedIds.contains(member.serverId()));
-        return hasMember ? new Keepers(askedIds, exitedIds) : null;
+    Set<Integer> keepers(EnsembleView view, Collection<SessionOwner> owners) {
+        Set<Integer> serverIds = new TreeSet<>();
+        view.members().forEach(member -> serverIds.add(member.serverId()));
+        owners.stream()
+                .filter(owner -> !owner.equals(SessionOwner.NOBODY))
+                .forEach(owner -> serverIds.add(owner.serverId()));
+        serverIds.remove(ownId);
+        return serverIds;
     }
 
-    /** The listener is not called unless all answer soon. */
-    void ask(EnsembleView view, Keepers keepers, List<Attach> attaches, Listener listener) {
+    /** The listener is not called unless the answers come soon. */
+    void ask(EnsembleView view, Set<Integer> keeperIds, List<Attach> attaches, Listener listener) {
         long now = clock.exactNanos();
         rounds.values().removeIf(round -> now - round.askedNanos() > PATIENCE_NANOS);
-        Set<Integer> serverIds = keepers.askedIds();
-        if (serverIds.isEmpty()) {
+        if (!keeperIds.isEmpty()) {
+            long number = ++lastRound;
+            rounds.put(number, new Round(now, new HashSet<>(attaches), new TreeSet<>(keeperIds), listener));
+            byte[] question = encode(QUESTION, view.viewId(), number, Set.of(), attaches);
+            keeperIds.forEach(id -> send(id, number, question));
+            asOwner.confirm(attaches, own -> onOwnersAnswer(number, own));
+        } else if (view.isMember()) {
             listener.renewed(new HashSet<>(attaches), now);
-        } else {
-            rounds.put(++lastRound, new Round(now, new HashSet<>(attaches), new TreeSet<>(serverIds), listener));
-            byte[] question = encode(QUESTION, view.viewId(), lastRound, keepers.exitedIds(), attaches);
-            serverIds.forEach(id -> order.sendSessionReport(id, question));
         }
+    }
+
+    private void send(int serverId, long round, byte[] note) {
+        order.sendSessionReport(serverId, note);
     }
 
     /** Tells these servers that the sessions have a new connection here. */
@@ -117,9 +120,22 @@ final class Renewals {
 
     /** Renews those that this server can, and returns them. */
     List<Attach> renew(List<Attach> attaches) {
-        return attaches.stream()
-                .filter(attach -> sessions.renew(attach.sessionId(), attach.counter()))
-                .toList();
+        return attaches.stream().filter(this::tryRenew).toList();
+    }
+
+    private boolean tryRenew(Attach attach) {
+        long sessionId = attach.sessionId();
+        LocalSession session = guarded.get(sessionId);
+        if (!order.state().hasSession(sessionId)
+                || order.state().attach(sessionId) != attach.counter()
+                || order.freshReads().mayEnd(sessionId)
+                || session != null && session.closing) {
+            return false;
+        }
+        if (session != null) {
+            session.apply(new TimerEvent.Heard(clock.nowMillis()));
+        }
+        return true;
     }
 
     /** Returns false if the note is of another kind. */
@@ -132,9 +148,9 @@ final class Renewals {
         int senderId = in.getInt();
         long viewId = in.getLong();
         long number = in.getLong();
-        Set<Integer> exitedIds = new TreeSet<>();
+        Set<Integer> leftOutIds = new TreeSet<>();
         for (int count = in.getInt(); count > 0 && in.remaining() >= Integer.BYTES; count--) {
-            exitedIds.add(in.getInt());
+            leftOutIds.add(in.getInt());
         }
         List<Attach> attaches = new ArrayList<>();
         while (in.remaining() >= SESSION_BYTES) {
@@ -142,18 +158,35 @@ final class Renewals {
         }
         if (kind == MOVED) {
             attaches.forEach(attach -> moved.accept(attach.sessionId()));
-        } else if (kind == ANSWER) {
+        } else if (kind == ANSWER && leftOutIds.isEmpty()) {
             onAnswer(senderId, number, attaches);
-        } else if (servesIn(viewId) && exitedIds.stream().noneMatch(sessions::hears)) {
-            order.sendSessionReport(senderId, encode(ANSWER, viewId, number, Set.of(), renew(attaches)));
+        } else if (kind == ANSWER) {
+            onOwnersAnswer(number, attaches);
+        } else if (leftOutIds.isEmpty()) { // 0.9.0 leaves out servers that seem to have exited, and must not succeed
+            answer(senderId, viewId, number, attaches);
         }
         return true;
     }
 
-    /** Another view could have members that were not asked. */
-    private boolean servesIn(long viewId) {
-        EnsembleView view = sessions.view();
-        return view != null && view.viewId() == viewId && order.role().servesClients();
+    private void answer(int askerId, long viewId, long number, List<Attach> attaches) {
+        EnsembleView view = guarded.view();
+        if (view == null || view.viewId() != viewId || !order.role().servesClients()) {
+            return; // another view could have members that were not asked
+        }
+        List<Attach> renewed = renew(attaches);
+        send(askerId, number, encode(ANSWER, viewId, number, Set.of(), renewed));
+        // A second answer lists the servers that its sessions can do without. 0.9.0 takes it for an ordinary one.
+        Set<Integer> otherIds = keepers(view, List.of());
+        asOwner.confirm(renewed, own -> send(askerId, number, encode(ANSWER, viewId, number, otherIds, own)));
+    }
+
+    private void onOwnersAnswer(long number, List<Attach> attaches) {
+        Round round = rounds.get(number);
+        if (round != null) {
+            Set<Attach> renewed = new HashSet<>(attaches);
+            renewed.retainAll(round.renewed());
+            round.listener().renewed(renewed, round.askedNanos());
+        }
     }
 
     private void onAnswer(int senderId, long number, List<Attach> attaches) {
@@ -167,11 +200,11 @@ final class Renewals {
         }
     }
 
-    private byte[] encode(int kind, long viewId, long number, Set<Integer> exitedIds, List<Attach> attaches) {
+    private byte[] encode(int kind, long viewId, long number, Set<Integer> leftOutIds, List<Attach> attaches) {
         ByteBuffer out =
-                ByteBuffer.allocate(HEAD_BYTES + exitedIds.size() * Integer.BYTES + attaches.size() * SESSION_BYTES);
-        out.putInt(kind).putInt(ownId).putLong(viewId).putLong(number).putInt(exitedIds.size());
-        exitedIds.forEach(out::putInt);
+                ByteBuffer.allocate(HEAD_BYTES + leftOutIds.size() * Integer.BYTES + attaches.size() * SESSION_BYTES);
+        out.putInt(kind).putInt(ownId).putLong(viewId).putLong(number).putInt(leftOutIds.size());
+        leftOutIds.forEach(out::putInt);
         attaches.forEach(attach -> out.putLong(attach.sessionId()).putInt(attach.counter()));
         return out.array();
     }

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.MemberId;
@@ -106,10 +107,7 @@ final class SessionReports {
                 .filter(session -> session.confirming || ExpiryRules.hadPingedBy(session.timer(), now))
                 .filter(session -> nowNanos - session.confirmedNanos > session.thirdOfTimeoutNanos() * 3 / 4)
                 .toList();
-        Renewals.Keepers members = renewals.keepers(view, List.of());
-        if (members == null) {
-            return;
-        }
+        Set<Integer> members = renewals.keepers(view, List.of());
         for (List<LocalSession> part : split(due)) {
             renewals.ask(
                     view,

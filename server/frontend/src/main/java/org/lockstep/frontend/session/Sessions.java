@@ -33,6 +33,7 @@ public final class Sessions {
     private final ExpiryGuard guard;
     private final RefusedSessions refused;
     private final EarlyAnswers earlyAnswers;
+    private final OwnerRenewals ownerRenewals;
     private final Renewals renewals;
     private final SessionDirectory directory;
     private final SessionHandover handover;
@@ -56,7 +57,8 @@ public final class Sessions {
         guard = new ExpiryGuard(order.freshReads(), reports, clock);
         refused = new RefusedSessions(order, clock);
         earlyAnswers = new EarlyAnswers(order, this, clock);
-        renewals = new Renewals(order, this, options.get().serverId(), clock, earlyAnswers::closeAbandoned);
+        ownerRenewals = new OwnerRenewals(guarded, order.freshReads(), ticks, clock);
+        renewals = new Renewals(order, guarded, ownerRenewals, options.get().serverId(), clock, earlyAnswers::closeAbandoned);
         handover = new SessionHandover(order, guarded, schedule, reports, guard, ticks, clock);
         order.setSessionReportListener(this::onNote);
     }
@@ -94,27 +96,6 @@ public final class Sessions {
 
     Renewals renewals() {
         return renewals;
-    }
-
-    boolean hears(int serverId) {
-        return stops.outages().hears(serverId);
-    }
-
-    boolean hasExited(SessionOwner process) {
-        return stops.outages().hasExited(process.serverId(), process.incarnation()) && !hears(process.serverId());
-    }
-
-    /** The client of this session is alive at some server. Returns whether this server will not expire it within a timeout from now. */
-    boolean renew(long sessionId, int attach) {
-        LocalSession session = guarded.get(sessionId);
-        if (!state.hasSession(sessionId) || state.attach(sessionId) != attach || order.freshReads().mayEnd(sessionId)
-                || session != null && session.closing) {
-            return false;
-        }
-        if (session != null) {
-            session.apply(new TimerEvent.Heard(clock.nowMillis()));
-        }
-        return true;
     }
 
     // ---- views and outages
@@ -180,6 +161,7 @@ public final class Sessions {
 
     /** A client has come: its session's time is kept here from now on. */
     void guard(LocalSession session) {
+        session.wasTimedOnlyHere = true;
         guarded.add(session);
     }
 
@@ -258,6 +240,7 @@ public final class Sessions {
         long now = ticks.begin();
         pauses.tick(now, stops::mayHaveKeptClientsOut);
         earlyAnswers.tick();
+        ownerRenewals.tick();
         disconnections.tick(now);
         expiries.logWave(now);
         EnsembleView view = guarded.view();

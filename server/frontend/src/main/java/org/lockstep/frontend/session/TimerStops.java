@@ -41,10 +41,6 @@ final class TimerStops {
         outages = value;
     }
 
-    Outages outages() {
-        return outages;
-    }
-
     /** The time up to which the timers have run. */
     long ranUntilMillis() {
         return Math.min(clock.nowMillis(), stoppedMillis);

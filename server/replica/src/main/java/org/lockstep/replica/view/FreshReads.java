@@ -102,6 +102,11 @@ public final class FreshReads {
         }
 
         @Override
+        public void owner(long sessionId) {
+            writes.touch(~Long.hashCode(sessionId));
+        }
+
+        @Override
         public void ephemerals(long sessionId) {
             writes.touch(Long.hashCode(sessionId));
             writes.touchSome();
@@ -195,6 +200,11 @@ public final class FreshReads {
     /** Whether a slot that is not applied yet may end this session. */
     public boolean mayEnd(long sessionId) {
         return mayEnd.test(sessionId);
+    }
+
+    /** Whether a slot that is not applied yet may give this session another owner. */
+    public boolean mayMove(long sessionId) {
+        return !writes.isApplied(writes.viewId(), writes.lastTouching(~Long.hashCode(sessionId)));
     }
 
     /** Whether reads need a lease, and there is one now. The clock is asked: a process that was stopped must not go by the time before. */

@@ -22,11 +22,6 @@ public interface Outages {
         return true;
     }
 
-    /** Whether that incarnation was seen to exit. A proxy that fails can look the same. */
-    default boolean hasExited(int serverId, long incarnation) {
-        return false;
-    }
-
     /** Whether committed writes have had to wait long for reads of this server's state since then. */
     default boolean wasCold(long sinceNanos) {
         return false;

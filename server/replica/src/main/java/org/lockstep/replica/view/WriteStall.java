@@ -181,11 +181,6 @@ public final class WriteStall implements Outages {
         return current.core().standing().contacts().heard().contains(serverId);
     }
 
-    @Override
-    public boolean hasExited(int serverId, long incarnation) {
-        return current.core().hasExited(serverId, incarnation);
-    }
-
     /** Whether that member announces that no write can commit. */
     public boolean isReportedBy(int serverId) {
         return reportedBy(serverId) != null;

@@ -58,6 +58,9 @@ public final class TouchedPaths {
         /** Maybe every node. */
         void everything();
 
+        /** No node, but the owner of this session. */
+        default void owner(long sessionId) {}
+
         /** Maybe every ephemeral of this session, and what hangs on one. */
         default void ephemerals(long sessionId) {
             everything();
@@ -78,8 +81,9 @@ public final class TouchedPaths {
 
     private void ofWrite(int opcode, JuteReader in, Visitor touched) throws MalformedRecordException {
         switch (opcode) {
-            case OpCode.SYNC, OpCode.CREATE_SESSION, OpCode.ATTACH_SESSION, OpCode.MARKER, OpCode.SESSIONS_HEARD,
+            case OpCode.SYNC, OpCode.CREATE_SESSION, OpCode.MARKER, OpCode.SESSIONS_HEARD,
                     OpCode.SESSIONS_SILENT, OpCode.EVENTS_READ, OpCode.COMPARE_DIGEST, OpCode.DISK_ROOM -> { }
+            case OpCode.ATTACH_SESSION -> touched.owner(command.sessionId);
             case OpCode.REAP_NODE -> nodeAndParent(in, touched);
             case OpCode.MULTI -> ofMulti(in, touched);
             case OpCode.CLOSE_SESSION, OpCode.EXPIRE_SESSION, OpCode.DELETE_EPHEMERALS -> touched.ephemerals(command.sessionId);
