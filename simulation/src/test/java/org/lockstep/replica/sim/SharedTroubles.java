@@ -72,6 +72,8 @@ final class SharedTroubles {
         MOVE_INTO_A_PARTITION,
         /** The same, but its last server is only silent, and nobody hears it until then. */
         MOVE_BETWEEN_PARTITIONS,
+        /** The same, but every other server believes that its last one has exited. */
+        MOVE_PAST_A_FAILED_PROXY,
         /** The same, but the next server has seen an earlier process of that observer exit. */
         MOVE_FROM_A_RESTARTED_OBSERVER,
         /** A client returns late to a host that then hangs. To all others, its last server seems to have exited. */
@@ -206,6 +208,7 @@ final class SharedTroubles {
             case READ_BEHIND_A_LONG_REQUEST -> readBehindLongRequest(victim);
             case UNEVEN_END_OF_A_BLIP -> slowDisks(SECOND, () -> endBlipUnevenly(victim));
             case MOVE_INTO_A_PARTITION -> moveIntoPartition(victim, next -> failProxy(victim, next));
+            case MOVE_PAST_A_FAILED_PROXY -> moveIntoPartition(victim, next -> failAllProxies(victim));
             case MOVE_BETWEEN_PARTITIONS ->
                 moveIntoPartition(victim, next -> simulation.network().isolate(victim.serverId()));
             case MOVE_FROM_A_RESTARTED_OBSERVER -> moveFromRestartedObserver(machines.get(3));
@@ -279,7 +282,6 @@ final class SharedTroubles {
             world.runTo(() -> !machine.state().hasSession(holder.sessionId()), 2 * TROUBLE_NANOS);
             long lateNanos = world.now() - sentAt - SteadyClient.TIMEOUT_MILLIS * MILLI;
             long commitNanos = 2 * 3100 * MILLI; // the fsync in flight, and its own
-            System.out.println("LATE " + lateNanos / MILLI);
             require(lateNanos <= 2 * SECOND + 2 * commitNanos, "a lock passes on %d ms late", lateNanos / MILLI);
         });
     }
@@ -306,7 +308,7 @@ final class SharedTroubles {
             pass(8 * SECOND);
             holder.stayAway(16 * SECOND);
             pass(14_900 * MILLI);
-            machines.stream().filter(other -> other != last).forEach(other -> failProxy(last, other.serverId()));
+            failAllProxies(last);
             world.runTo(holder::isConnected, 2 * SECOND);
             next.standStill(TROUBLE_NANOS);
             holder.leave();
@@ -537,6 +539,10 @@ final class SharedTroubles {
         pass(2 * SECOND);
         require(ofVoter.stream().allMatch(SteadyClient::isConnected), "a client cannot reconnect%n%s", simulation);
         simulation.network().heal();
+    }
+
+    private void failAllProxies(Machine machine) {
+        machines.stream().filter(other -> other != machine).forEach(other -> failProxy(machine, other.serverId()));
     }
 
     private void failProxy(Machine machine, int otherId) {

@@ -42,6 +42,10 @@ class SharedTroublesTest {
                 Scenario.OBSERVER_ON_SLOW_DISKS,
                 DISCONNECTED,
                 edit("frontend/session/SessionReports", "STUCK_MILLIS = 500", "STUCK_MILLIS = 500_000")),
+        OBSERVER_GIVES_UP_ON_FAR_MEMBERS(
+                Scenario.FAR_OBSERVER_ON_SLOW_DISKS,
+                DISCONNECTED,
+                edit("frontend/session/Renewals", "SECONDS.toNanos(4)", "SECONDS.toNanos(1)")),
         CLIENTS_WAIT_FOR_A_DEAD_MEMBER(
                 Scenario.RECONNECTION_IN_A_VIEW_CHANGE,
                 "cannot reconnect",
@@ -80,7 +84,7 @@ class SharedTroublesTest {
                 List.of(PlantedBug.edit("election/HealthMonitor", "context.diskPace.isViewChangeCostly()", "false"))),
         LEAVES_OUT_A_SILENT_SERVER(Scenario.MOVE_BETWEEN_PARTITIONS, "is answered", withoutTheLastServer()),
         LEAVES_OUT_A_SERVER_THAT_SEEMS_TO_HAVE_EXITED(
-                Scenario.MOVE_AFTER_A_PROXY_FAILS, "while its client trusts it", withoutTheLastServer()),
+                Scenario.MOVE_PAST_A_FAILED_PROXY, "is answered", withoutTheLastServer()),
         ALL_CLIENTS_WAIT_FOR_A_SILENT_SERVER(
                 Scenario.MOVE_BESIDE_A_SILENT_OBSERVER,
                 "cannot reconnect",

@@ -30,6 +30,7 @@ final class Expiries {
     /** A marker from before this server left a view says nothing. */
     private int viewsLeft;
 
+    private boolean decidesNextTick;
     private long count;
 
     Expiries(
@@ -57,25 +58,37 @@ final class Expiries {
 
     void leaveView() {
         viewsLeft++;
+        decidesNextTick = false;
     }
 
     /** Sends a marker if any session is due, unless one is in flight. */
-    void findDue(long now) {
+    void tick(long now) {
+        if (decidesNextTick) {
+            decidesNextTick = false;
+            decide();
+        }
         if (stops.checkRunning() && !queue.hasSuspects() && queue.suspectDue(now, SESSIONS_PER_MARKER_MAX)) {
             int asked = viewsLeft;
             submit(OpCode.MARKER, 0, 0, reply -> {
                 if (asked == viewsLeft) {
-                    decide(now);
+                    onMarker(now);
                 }
             });
         }
     }
 
-    private void decide(long markerMillis) {
+    private void onMarker(long sentMillis) {
         pauses.notice();
+        decidesNextTick = !queue.wasDisturbed() && ExpiryRules.isSlowMarker(clock.nowMillis() - sentMillis);
+        if (!decidesNextTick) {
+            decide();
+        }
+    }
+
+    private void decide() {
         boolean isRunning = stops.checkRunning();
         long now = clock.nowMillis();
-        boolean wasDisturbed = queue.wasDisturbed() || ExpiryRules.isSlowMarker(now - markerMillis);
+        boolean wasDisturbed = queue.wasDisturbed();
         for (LocalSession session : queue.takeSuspects()) {
             if (!session.canExpire()) {
                 session.scheduled = false;

@@ -123,7 +123,7 @@ final class ExpiryRules {
         return isOlder ? timer.startedAt(timer.startMillis() - pause.leftOutMillis()) : timer;
     }
 
-    /** Rule E9: whether a server that held the marker up may have yet to read its clients' handshakes. */
+    /** Rule E9: whether to wait a tick, so that a server that held the marker up can read its clients' handshakes. */
     static boolean isSlowMarker(long tookMillis) {
         return tookMillis > MARKER_MILLIS_MAX;
     }
@@ -132,6 +132,7 @@ final class ExpiryRules {
      * Rule E9, for a session whose marker has come back.
      *
      * @param isDue whether it is still due, and the timers run
+     * @param wasDisturbed whether a view began, or this process was paused, around the marker
      * @param wasDoubted whether an earlier marker has left it in doubt, and its timer has not moved since
      */
     static Verdict verdict(boolean isDue, boolean wasDisturbed, boolean wasDoubted) {

@@ -30,7 +30,8 @@ final class Renewals {
     /** A question must fit into one note. */
     static final int MAX_SESSIONS = 4_000;
 
-    private static final long PATIENCE_NANOS = SECONDS.toNanos(1);
+    /** Enough to open two TLS connections to another continent, one for the question and one for the answer. */
+    private static final long PATIENCE_NANOS = SECONDS.toNanos(4);
 
     // A session report begins with a count, so these cannot be mistaken for one.
     private static final int QUESTION = -1;
@@ -108,8 +109,11 @@ final class Renewals {
         }
     }
 
+    /** The rounds take turns: the open connection is quicker over a distance, but may have a backlog of slots. */
     private void send(int serverId, long round, byte[] note) {
-        order.sendSessionReport(serverId, note);
+        if (round % 2 != 0 || !order.trySendSessionReportInline(serverId, note)) {
+            order.sendSessionReport(serverId, note);
+        }
     }
 
     /** Tells these servers that the sessions have a new connection here. */

@@ -257,7 +257,7 @@ public final class Sessions {
             reports.renewIfStuck(view, guarded.all(), renewals);
         }
         guard.tick(guarded.all(), view.isMember(), options.get().minSessionTimeoutMillis());
-        expiries.findDue(now);
+        expiries.tick(now);
         boolean expiresSoon = queue.hasSuspects() || queue.hasDueBy(now + ticks.idleMillis + SessionTicks.LATE_MILLIS_MAX);
         if (guarded.mustReport() || expiresSoon) {
             ticks.request();

@@ -46,6 +46,12 @@ public final class Notes {
         send(serverId, ByteBuffer.allocate(1 + report.length).put(SESSION_REPORT).put(report).array());
     }
 
+    /** Saves the round trips that open a connection, but may wait for slots. Returns false if it was not sent. */
+    public boolean trySendSessionReportInline(int serverId, byte[] report) {
+        byte[] head = ByteBuffer.allocate(2 + report.length).put(MARK).put(SESSION_REPORT).put(report).array();
+        return transport != null && transport.sendShortStream(serverId, head, new byte[0]);
+    }
+
     public void setCatchUpListener(BiConsumer<Integer, Long> newListener) {
         catchUpListener = newListener;
     }

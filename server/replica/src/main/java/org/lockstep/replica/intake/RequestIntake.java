@@ -217,6 +217,11 @@ public final class RequestIntake implements RequestOrder {
     }
 
     @Override
+    public boolean trySendSessionReportInline(int serverId, byte[] report) {
+        return notes.trySendSessionReportInline(serverId, report);
+    }
+
+    @Override
     public void setSessionReportListener(Consumer<byte[]> listener) {
         notes.setSessionReportListener(listener);
     }

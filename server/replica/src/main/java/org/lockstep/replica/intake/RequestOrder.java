@@ -98,6 +98,11 @@ public interface RequestOrder {
     /** Sends the record of a {@code SESSIONS_HEARD} request straight to another server, bypassing the log. It may be lost. */
     void sendSessionReport(int serverId, byte[] report);
 
+    /** The same over the connection that carries the slots. Returns false if there is none. */
+    default boolean trySendSessionReportInline(int serverId, byte[] report) {
+        return false;
+    }
+
     /** {@code listener} receives what other servers send with {@link #sendSessionReport}. */
     void setSessionReportListener(Consumer<byte[]> listener);
 
