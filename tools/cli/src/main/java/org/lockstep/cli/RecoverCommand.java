@@ -1,9 +1,6 @@
 package org.lockstep.cli;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -88,7 +85,9 @@ final class RecoverCommand extends Tool {
                 out().println("Dry run: nothing was changed.");
                 return 0;
             }
-            confirm();
+            if (!confirmed) {
+                askToGoOn();
+            }
             report(recovery.commit(), config);
             return 0;
         } catch (DataDirectoryException e) {
@@ -172,18 +171,6 @@ final class RecoverCommand extends Tool {
         if (recovery.hasData()) {
             out().println("Its data in " + config.dataDir()
                     + " will be moved to a backup. Writes that only it has are lost.");
-        }
-    }
-
-    private void confirm() throws IOException {
-        if (confirmed) {
-            return;
-        }
-        out().print("Type yes to continue: ");
-        out().flush();
-        String answer = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-        if (answer == null || !answer.strip().equalsIgnoreCase("yes")) {
-            throw new CommandFailure(REFUSED, "not confirmed; nothing was changed");
         }
     }
 
