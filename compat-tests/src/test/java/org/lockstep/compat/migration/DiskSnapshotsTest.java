@@ -100,7 +100,7 @@ class DiskSnapshotsTest {
 
     @Tag("release")
     @Test
-    void copiesTakenInTurnServeAndExpireOnlyClientsThatSawLostWrites() throws Exception {
+    void copiesTakenInTurnServeAndEndAllSessions() throws Exception {
         start(Kind.LOCKSTEP, 3, 0, each -> {});
         Client unaware = ensemble.newClient(1);
         Client witness = ensemble.newClient(2);
@@ -112,7 +112,7 @@ class DiskSnapshotsTest {
         restoreAll();
         ensemble.assertAllHave("old", "before1", "before2", "before3", "new");
         ensemble.assertMovedAside();
-        assertFalse(ensemble.isExpired(1, unaware));
+        assertTrue(ensemble.isExpired(1, unaware), "it may have seen a lost write as an event");
         assertTrue(ensemble.isExpired(3, witness));
         assertTrue(ensemble.isExpired(2, younger));
     }
@@ -176,7 +176,7 @@ class DiskSnapshotsTest {
 
         restoreAll();
         ensemble.assertAllInclude("old", "before1", "new");
-        assertFalse(ensemble.isExpired(1, unaware));
+        assertEquals(kind == Kind.LOCKSTEP, ensemble.isExpired(1, unaware));
     }
 
     @Tag("release")
@@ -240,7 +240,8 @@ class DiskSnapshotsTest {
         ensemble.start(1, 2);
         ensemble.assertAllHave("old", "later");
         ensemble.assertMovedAside();
-        assertFalse(ensemble.isExpired(1, client));
+        // After a reboot, its disk looks like the newest of three copies.
+        assertEquals(kind == Kind.LOCKSTEP && !keepsRunning, ensemble.isExpired(1, client));
     }
 
     @Tag("release")
@@ -275,7 +276,7 @@ class DiskSnapshotsTest {
 
         restoreAll();
         ensemble.assertAllHave("old", "before4", "before1", "before2", "before3", "new");
-        assertFalse(ensemble.isExpired(1, unaware));
+        assertTrue(ensemble.isExpired(1, unaware));
         assertEquals(
                 SharedSettings.LEVEL_MAX,
                 FeatureLevelMark.read(ensemble.server(1).dataDir()));

@@ -24,6 +24,10 @@ enum PlantedStorageFault {
             CrashScript.FOLD_BEFORE_THE_FSYNC,
             "damaged the log",
             edit("log/order/OpenSegments", "DurableFiles.syncDirectory(directory.logPath());", "")),
+    RUN_MARKED_BEFORE_ITS_ID_IS_DURABLE(
+            CrashScript.POWER_LOSS_DURING_A_START,
+            "replaced only in part",
+            edit("directory/RunMark", "file.force(true);", "file.size();")),
     RECOVERED_SLOTS_NOT_FSYNCED(
             CrashScript.POWER_LOSS_AFTER_A_RECOVERY,
             "acknowledged slot .* is lost",
@@ -121,13 +125,36 @@ enum PlantedStorageFault {
                     "store/StateFiles",
                     "directory.requireStateClosed();",
                     "Files.deleteIfExists(directory.manifestFile()); TableFiles.writeBlankManifest(directory);")),
+    OLD_STATE_DELETED_BEFORE_THE_MANIFEST_IS_DURABLE(
+            CrashScript.CONVERSION_WITH_REORDERED_NAMES,
+            "state.manifest is damaged.*missing",
+            edit(
+                    "store/upgrade/Conversion",
+                    "tables.publish();",
+                    "try { OldFiles.delete(target.manifestFile()); } catch (IOException e) {} tables.publish();")),
+    OLD_STATE_DELETED_ON_A_FULL_DISK(
+            CrashScript.CONVERSION_ON_A_FULL_DISK,
+            "state.manifest is damaged.*missing",
+            edit(
+                    "store/upgrade/Conversion",
+                    "String need =",
+                    "try { OldFiles.delete(target.manifestFile()); } catch (IOException x) {} String need =")),
+    DIRECTORY_MARKED_AFTER_THE_MANIFEST(
+            CrashScript.CONVERSION_AFTER_A_KILL,
+            "an older release would overlook the tables",
+            edit("store/upgrade/Conversion", "target.markFeatureLevel(", "tables.publish(); target.markFeatureLevel(")),
+    OLD_RECEIVED_STATE_NOT_CONVERTED(
+            CrashScript.CONVERSION_OF_A_RECEIVED_STATE,
+            "a received state is lost",
+            edit("store/upgrade/Conversion", "receive(old, directory, limits);", "")),
     LOG_LINKED_WITHOUT_A_DIRECTORY_FSYNC(
             CrashScript.LOG_DELETED_WHILE_STOPPED,
             "log.mdb is damaged.*missing",
             edit(
                     "files/LogLink",
                     "DurableFiles.syncDirectory(logFile.resolveSibling(\"\"));\n        return link;",
-                    "return link;")),
+                    "return link;"),
+            edit("directory/RunMark", "DurableFiles.syncDirectory(directory);", "")), // it would hide the bug
     RESTORED_FILE_NOT_FSYNCED(
             CrashScript.FILES_DELETED_WHILE_RUNNING, "is damaged", edit("files/FileRestorer", "out.force(true);", "")),
     OUTDATED_MANIFEST_RESTORED(

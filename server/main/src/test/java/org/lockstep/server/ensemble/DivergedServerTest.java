@@ -136,7 +136,7 @@ class DivergedServerTest {
             for (int id : List.of(1, 2)) {
                 assertTrue(ensemble.word(id, "mntr").endsWith("zk_state_disputed\t1\n"), "server " + id);
                 assertThrows(IOException.class, () -> new TestClient(ensemble.clientPort(id)), "server " + id);
-                assertTrue(ensemble.word(id, "srvr").contains("Start the missing voters"));
+                assertTrue(ensemble.word(id, "srvr").contains("Start servers [3]"));
             }
             ensemble.awaitView(2, 1, 2);
 
@@ -268,7 +268,7 @@ class DivergedServerTest {
     private static void edit(
             EmbeddedEnsemble ensemble, int id, StoredDigest digest, BiConsumer<StateStore, Checkpoint.Sink> change) {
         try (DataDirectory directory = DataDirectory.open(ensemble.dataDir(id), StorageOptions.DEFAULT);
-                StateStore state = StateStore.open(directory, StorageOptions.DEFAULT, new MetricRegistry())) {
+                StateStore state = StateStore.open(directory, new MetricRegistry())) {
             byte[] mark = state.mark();
             byte[] contentDigest = digest == StoredDigest.KEPT ? state.contentDigest() : null;
             state.write(new Checkpoint() {
