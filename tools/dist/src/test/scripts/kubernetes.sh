@@ -446,25 +446,24 @@ scenario_migration() {
     stop_clients
 }
 
-# The pods of chart 0.7.0 lack the label that tells them from ZooKeeper's.
+# With a name override, a third label tells the pods from ZooKeeper's.
 scenario_selectors() {
     local uid
     name=zookeeper
-    git -C "$DIST/../.." archive --prefix=lockstep/ --output "$PWD/0.7.0.tgz" 54771a37:tools/dist/src/helm/lockstep
-    helm install zk 0.7.0.tgz --set "fullnameOverride=zookeeper,image.tag=$(sed -n 's/^appVersion: //p' "$CHART/Chart.yaml")" >/dev/null
+    git -C "$DIST/../.." archive --prefix=lockstep/ --output "$PWD/0.9.0.tgz" 4c27eff24:tools/dist/src/helm/lockstep
+    helm install zk 0.9.0.tgz --set "fullnameOverride=zookeeper,image.tag=$(sed -n 's/^appVersion: //p' "$CHART/Chart.yaml")" >/dev/null
     connect 3
-    say the first upgrade labels the pods
-    helm upgrade zk "$CHART" --reuse-values --set backup.enabled=true | grep 'upgrade once more'
-    if selects_role; then fail "the Service has dropped the old pods"; fi
+    say upgrade from the last chart
+    helm upgrade zk "$CHART" --reuse-values --set backup.enabled=true >/dev/null
+    selects_role
     settle 3
     kubectl rollout status --timeout 3m "statefulset/$name"
     await "the backup has found the new pods" is_backed_up "$(date +%s)"
     restore --verify
 
-    say the second selects the label, and restarts nothing
+    say a change to the Service restarts nothing
     uid=$(pod_field 2 .metadata.uid)
     helm upgrade zk "$CHART" --reuse-values --set service.trafficDistribution=PreferClose >/dev/null
-    selects_role
     settle 3
     leads_to "$name" "$name"
     [[ $(pod_field 2 .metadata.uid) == "$uid" ]]

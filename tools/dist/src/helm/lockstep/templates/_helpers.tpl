@@ -53,27 +53,6 @@ lockstep/role: server
 {{- end }}
 {{- end }}
 
-{{/* The pods of chart 0.7.0 lack the third label, so it is selected only once they are known to be gone. */}}
-{{- define "lockstep.serverSelector" -}}
-{{- $wanted := toString .Values.strictSelectors -}}
-{{- $strict := false -}}
-{{- if and (ne (include "lockstep.appName" .) "lockstep") (ne $wanted "false") -}}
-  {{- $name := include "lockstep.name" . -}}
-  {{- $sets := lookup "apps/v1" "StatefulSet" .Release.Namespace "" -}}
-  {{- /* Without access to the cluster, there is not even an empty list. */ -}}
-  {{- $strict = or (eq $wanted "true") (hasKey $sets "items") -}}
-  {{- range $sets.items -}}
-    {{- if eq .metadata.name $name -}}
-      {{- $observed := eq (int .status.observedGeneration) (int .metadata.generation) -}}
-      {{- $rolledOut := and $observed (eq (toString .status.currentRevision) (toString .status.updateRevision)) -}}
-      {{- $wasStrict := lookup "v1" "Service" $.Release.Namespace $name | dig "spec" "selector" "lockstep/role" "" -}}
-      {{- $strict = and (hasKey .spec.template.metadata.labels "lockstep/role") (or $rolledOut (ne $wasStrict "")) -}}
-    {{- end -}}
-  {{- end -}}
-{{- end -}}
-{{ include ($strict | ternary "lockstep.serverLabels" "lockstep.selector") . }}
-{{- end }}
-
 {{/* Not the servers' labels: the Services and the disruption budget must not select the Job's pod. */}}
 {{- define "lockstep.jobSelector" -}}
 app.kubernetes.io/name: {{ include "lockstep.appName" . }}-shrink

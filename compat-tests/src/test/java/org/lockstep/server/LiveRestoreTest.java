@@ -62,7 +62,7 @@ class LiveRestoreTest implements Facts {
 
     @BeforeEach
     void backUpAQueue() throws Exception {
-        start("source", 4);
+        start("source");
         create("/queue", CreateMode.PERSISTENT);
         for (int i = 0; i < 5; i++) {
             enqueue();
@@ -90,14 +90,13 @@ class LiveRestoreTest implements Facts {
         opened.clear();
     }
 
-    private void start(String name, int featureLevel) throws Exception {
+    private void start(String name) throws Exception {
         Properties settings = new Properties();
         settings.setProperty("dataDir", directory.resolve(name).toString());
         settings.setProperty("clientPort", "0");
         settings.setProperty("clientPortAddress", "127.0.0.1");
         settings.setProperty("admin.serverAddress", "127.0.0.1");
         settings.setProperty("admin.serverPort", Integer.toString(adminPort));
-        settings.setProperty("featureLevel", Integer.toString(featureLevel));
         settings.setProperty("DigestAuthenticationProvider.superDigest", "super:lK75jTNcA+U9vtVEw5vB51mj/w4=");
         ServerConfig config = ServerConfig.of(settings);
         if (server == null) {
@@ -179,10 +178,10 @@ class LiveRestoreTest implements Facts {
 
     @Test
     void anEmptyServerGetsEveryStat() throws Exception {
-        start("empty", 4);
+        start("empty");
         restoreOverHttp();
         assertEquals(backedUp, stats());
-        start("empty", 4);
+        start("empty");
         assertEquals(backedUp, stats());
         assertEquals(List.of(5, 6, 7), List.of(enqueue(), enqueue(), enqueue()));
         assertTrue(client.exists("/queue", false).getPzxid()
@@ -244,14 +243,6 @@ class LiveRestoreTest implements Facts {
         assertNull(client.exists("/released", false));
         assertEquals(other.getSessionId(), client.exists("/passedOn", false).getEphemeralOwner());
         assertEquals(client.getSessionId(), client.exists("/taken", false).getEphemeralOwner());
-    }
-
-    @Test
-    void belowLevel4TheCountersAreRestoredAllTheSame() throws Exception {
-        start("old", 3);
-        restoreOverHttp();
-        assertEquals(backedUp.keySet(), stats().keySet());
-        assertEquals(5, enqueue());
     }
 
     @Test

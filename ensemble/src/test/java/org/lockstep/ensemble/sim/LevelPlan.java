@@ -31,16 +31,6 @@ public record LevelPlan(Release start, boolean upgrades) {
         return new LevelPlan(Release.ALL.get(releasesBack), true);
     }
 
-    /** Stays at this level. */
-    public static LevelPlan at(int level) {
-        return new LevelPlan(
-                Release.ALL.stream()
-                        .filter(release -> release.level() == level)
-                        .findFirst()
-                        .orElseThrow(),
-                false);
-    }
-
     public int firstLevel() {
         return start.level();
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Helm chart, rendered by the helm on the PATH. kubernetes.sh installs it. */
 @Tag("slow")
@@ -245,9 +246,10 @@ class HelmChartTest {
         }
     }
 
-    @Test
-    void strictSelectorsLeaveZooKeepersPodsAlone() throws Exception {
-        List<Node> objects = Node.parse(render(NAMED + ", strictSelectors: true"));
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", strictSelectors: true", ", strictSelectors: auto"})
+    void theSelectorsLeaveZooKeepersPodsAlone(String oldValue) throws Exception {
+        List<Node> objects = Node.parse(render(NAMED + oldValue));
         Node set = Node.ofKind(objects, "StatefulSet");
         assertEquals(NAMED_LABELS, set.map("spec/selector/matchLabels"));
         Map<String, String> bitnami = new HashMap<>(NAMED_LABELS);
@@ -256,15 +258,6 @@ class HelmChartTest {
             assertTrue(selects(selector, set.map("spec/template/metadata/labels")), selector.toString());
             assertFalse(selects(selector, bitnami), selector.toString());
         }
-    }
-
-    /** Argo CD renders an upgrade like an installation, and without access to the cluster. */
-    @Test
-    void withoutAClusterThePodsOfEarlierChartsStaySelected() throws Exception {
-        List<Node> objects = Node.parse(render(NAMED));
-        serverSelectors(objects).forEach(selector -> assertEquals(NAMED_LABELS, selector));
-        List<Node> strict = Node.parse(render(NAMED + ", strictSelectors: true"));
-        assertEquals(Node.ofKind(objects, "StatefulSet"), Node.ofKind(strict, "StatefulSet"));
     }
 
     private static List<Map<String, String>> serverSelectors(List<Node> objects) {

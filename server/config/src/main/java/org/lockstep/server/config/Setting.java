@@ -203,7 +203,7 @@ public enum Setting {
         "`no` means `fsyncPolicy=no-sync`; any other value means yes. Contradicting `fsyncPolicy` is an error"),
     BARRIER_PATHS(SAFETY, "barrierPaths", text("comma-separated paths"), "–", AT_ONCE,
         "Subtrees whose writes are durable under every policy. [Replicated](ensemble.md#replicated-settings)"),
-    FEATURE_LEVEL(SAFETY, "featureLevel", text("auto, 1, 2, 3, 4, 5, 6, 7, 8, 9"), "auto", AT_ONCE,
+    FEATURE_LEVEL(SAFETY, "featureLevel", text("auto, 7, 8, 9"), "auto", AT_ONCE,
         "[Feature level](releases.md#feature-levels) to activate at once, and not to exceed. `auto` activates the highest after `featureLevelDelay`"),
     FEATURE_LEVEL_DELAY(SAFETY, "featureLevelDelay", number(0, Integer.MAX_VALUE), "3600000", AT_ONCE,
         "How long (ms) every voter must have run before `auto` activates a level"),

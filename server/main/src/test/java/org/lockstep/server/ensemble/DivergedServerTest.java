@@ -45,8 +45,7 @@ class DivergedServerTest {
 
     @Test
     void divergedServersRepairThemselvesWithoutAnyWrite() throws Exception {
-        try (EmbeddedEnsemble ensemble =
-                new EmbeddedEnsemble(dir, "durable", 4).withObserver(4).with("featureLevel", "1")) {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4)) {
             ensemble.form();
             createNode(ensemble);
             for (int id = 2; id <= 4; id++) {
@@ -79,7 +78,7 @@ class DivergedServerTest {
     /** A server that has replayed an older release's log can have another rolling digest for good. */
     @Test
     void equalTreesMatchWhateverTheirHistoryAndIdleComparisonsWriteNothing() throws Exception {
-        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3).with("featureLevel", "1")) {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 3)) {
             ensemble.form();
             createNode(ensemble);
             assertEquals(RIGHT, data(ensemble, 3));

@@ -76,7 +76,6 @@ class RecoveryTest {
     @Test
     void oldDisksCannotMixInAndOnlySessionsThatSawLostWritesExpire() throws Exception {
         ensemble = new EmbeddedEnsemble(temp, "durable", 3)
-                .with("featureLevel", "1")
                 .with(1, "dataLogDir", temp.resolve("log1").toString());
         ensemble.form();
         TestClient kept = ensemble.client(2);

@@ -7,11 +7,6 @@ import org.lockstep.state.Checkpoint;
 public interface CheckpointStore {
     void write(Checkpoint checkpoint);
 
-    /** Whether the store is new, and has no format yet. On the main event loop. */
-    default boolean awaitsFeatureLevel() {
-        return false;
-    }
-
     /** By how many updates {@link #compact} has fallen behind. Writers are slowed accordingly. On the main event loop. */
     default long compactionBacklog() {
         return 0;

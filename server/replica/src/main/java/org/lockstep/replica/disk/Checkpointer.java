@@ -71,7 +71,7 @@ public final class Checkpointer {
      * the log is flushed up to there; {@code flushed} is how far it is now.
      */
     public void begin(Position applied, Position flushed) {
-        if (current != null || ending || isPremature(applied)) {
+        if (current != null || ending) {
             return;
         }
         currentBytes = bytesSinceLast;
@@ -91,11 +91,6 @@ public final class Checkpointer {
         if (current == null) {
             compactor.resume();
         }
-    }
-
-    /** A new server has only the system znodes, and writing those would fix the format before the feature level is known. */
-    private boolean isPremature(Position applied) {
-        return applied.equals(Position.START) && store.awaitsFeatureLevel();
     }
 
     /**
@@ -173,7 +168,7 @@ public final class Checkpointer {
      * With the log flushed to its end and the threads ended: writes what is left, so that the next start has nothing to apply.
      */
     public void writeLast(Position applied) {
-        Checkpoint last = current == null && !isPremature(applied) ? state.freeze(mark.get()) : null;
+        Checkpoint last = current == null ? state.freeze(mark.get()) : null;
         if (last != null) {
             store.write(last);
             state.checkpointDone(last);

@@ -8,7 +8,7 @@ import org.lockstep.state.sessions.DiskLevel;
  *
  * @param unclaimedBytes the part of {@code freeBytes} that merges and deletes do not need
  * @param reserveBytes {@code diskReserveBytes}
- * @param stateOnlyBytes further space that only znodes can use: on their own disk, or inside {@code state.mdb}
+ * @param stateOnlyBytes further space that only znodes can use, on their own disk
  * @param logOnlyBytes further space that only the log can use, on its own disk
  * @param logFileBytes the size of {@code log.mdb}
  * @param isOneDisk whether the state and the log take their space from the same disk or pool
@@ -46,7 +46,7 @@ public record FreeSpace(
 
     /** What is left above the last quarter of the reserve, which is saved for the time when it is needed. */
     long spareBytes() {
-        // Space inside state.mdb can keep a disk from being low although less than the reserve is free.
+        // Space that only the znodes can use can keep a disk from being low although less than the reserve is free.
         boolean savesQuarter = reserveBytes > 0 && (isLow() || hasReserves(1));
         return savesQuarter ? unclaimedBytes - reserveBytes / 4 : usableBytes();
     }

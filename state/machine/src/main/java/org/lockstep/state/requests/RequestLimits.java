@@ -38,8 +38,6 @@ public final class RequestLimits {
     private static final long AUTH_BYTES_PER_BYTE = 4;
     /** In a multi: each of them is filled with what its subtree holds, which somebody has to count. */
     private static final int QUOTAS_MAX = 1;
-    /** What deleting an ephemeral adds to its charge against {@link #setOneStepBytesMax}. */
-    private static final long DELETION_BYTES = 104;
 
     private final int aclEntriesMax;
     private final HeapShare keptPaths;
@@ -60,7 +58,6 @@ public final class RequestLimits {
     private long maxChanges;
     private long ephemeralBytes;
     private long otherKeptBytes;
-    private long oneStepBytesMax = Long.MAX_VALUE;
     private String reason;
     private boolean growthRefused;
     private boolean overwritesRefused;
@@ -99,11 +96,6 @@ public final class RequestLimits {
         overwritesRefused = level == DiskLevel.CRITICAL;
         overwriteDebtNanos = Math.max(0, overwriteDebtNanos - Math.max(0, nowNanos - toldNanos));
         toldNanos = nowNanos;
-    }
-
-    /** A further limit for one session, for as long as the servers can only delete all its ephemerals in one step. */
-    public void setOneStepBytesMax(long bytes) {
-        oneStepBytesMax = bytes;
     }
 
     /** Whether the last request makes a quota, for which all that is below it has to be counted. */
@@ -279,11 +271,6 @@ public final class RequestLimits {
     private int keptPaths(long sessionId) {
         Session session = store.sessions.get(sessionId);
         long ofSession = session == null ? 0 : session.ephemeralBytes();
-        long deletionBytes = session == null ? 0 : session.ephemerals().size() * DELETION_BYTES;
-        if (ephemeralBytes > 0 && ephemeralBytes + ofSession + deletionBytes > oneStepBytesMax) {
-            return refuse(ErrorCode.BAD_ARGUMENTS, "the memory limit for the ephemerals of one session is reached; delete some, "
-                    + "raise the heap or ephemeralBytes, or activate feature level 6");
-        }
         long ofAll = store.keptBytes();
         boolean fits = (ephemeralBytes == 0 || keptPaths.haveRoom(ephemeralBytes, ofSession, ofAll, watchBytes.getAsLong()))
                 && (otherKeptBytes == 0 || keptPaths.haveRoomInAll(otherKeptBytes, store.otherKeptBytes, ofAll, watchBytes.getAsLong()));

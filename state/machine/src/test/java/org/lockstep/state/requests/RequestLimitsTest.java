@@ -93,16 +93,6 @@ class RequestLimitsTest {
                 multi(2, OpCode.CREATE, out -> out.writeRaw(other, 0, other.length))));
     }
 
-    @Test
-    void aSessionThatMustEndInOneStepHasALowerLimit() {
-        String large = "/" + "x".repeat(9_000);
-        limits.setOneStepBytesMax(10_000);
-        assertEquals(ErrorCode.OK, kept(OpCode.CREATE, large + 1, CreateFlags.EPHEMERAL));
-        assertEquals(ErrorCode.BAD_ARGUMENTS, kept(OpCode.CREATE, large + 2, CreateFlags.EPHEMERAL));
-        limits.setOneStepBytesMax(Long.MAX_VALUE);
-        assertEquals(ErrorCode.OK, kept(OpCode.CREATE, large + 2, CreateFlags.EPHEMERAL));
-    }
-
     /** Their paths are in memory for good, also after a restart, when nothing else of the tree is. */
     @Test
     void pathsThatAreAlwaysInMemoryHaveABound() {
