@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.ensemble.tcp.ReleaseProbe.Finding;
 
 /** Who is not let in, and what both sides log. */
 @Timeout(600)
@@ -204,6 +206,21 @@ class RefusalTest {
 
         assertEquals(Refusal.OTHER_VERSION, answer.refusal());
         assertEquals("it speaks version 8 of the protocol, this server versions 9 to 10. " + SharedSettings.UPGRADE_ADVICE, answer.text());
+    }
+
+    @Test
+    void aProbeTellsAnOlderReleaseFromThisOneAndFromAServerThatIsDown() throws Exception {
+        try (ServerSocket older = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            List<PeerAddress> peers = List.of(first, new PeerAddress(3, "127.0.0.1", older.getLocalPort()),
+                    new PeerAddress(4, "127.0.0.1", Ports.free()));
+            CompletableFuture<List<Finding>> findings = CompletableFuture.supplyAsync(() -> ReleaseProbe.ask(TestNode.patient(second, peers)));
+            try (Socket probe = older.accept()) {
+                read(new DataInputStream(probe.getInputStream()));
+                probe.getOutputStream().write(new Hello(Hello.Kind.REFUSED, null, 0, null, Refusal.OTHER_VERSION, "too new", 2, 2, null).encode());
+                assertEquals(List.of(Finding.NO_OBSTACLE, Finding.OLDER_RELEASE, Finding.NO_OBSTACLE), findings.get());
+            }
+        }
+        assertEquals(List.of(), one.events);
     }
 
     private static Hello hello(Hello.Kind kind, MemberId member, UUID ensembleId) {
