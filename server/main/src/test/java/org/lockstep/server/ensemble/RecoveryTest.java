@@ -76,6 +76,7 @@ class RecoveryTest {
     @Test
     void oldDisksCannotMixInAndOnlySessionsThatSawLostWritesExpire() throws Exception {
         ensemble = new EmbeddedEnsemble(temp, "durable", 3)
+                .with(1, "minView", "3") // so it stops without leaving the view, and learns of no later one
                 .with(1, "dataLogDir", temp.resolve("log1").toString());
         ensemble.form();
         TestClient kept = ensemble.client(2);
