@@ -53,7 +53,7 @@ class DirectoryReplacementTest {
             }
             assertReplaced(data, log, oldDisk, newDisk);
         }
-        assertEquals(separateLog ? 6 : 4, refusals);
+        assertEquals(separateLog ? 8 : 6, refusals, "one for each moved directory and mark, and the commit");
     }
 
     /** Returns false if it crashed. */

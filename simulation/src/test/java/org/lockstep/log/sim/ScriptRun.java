@@ -108,6 +108,11 @@ public final class ScriptRun implements Consumer<String> {
         machine.workload.choosePolicy(policy);
     }
 
+    /** The next view has this feature level. Opening the log marks the directory with that of its view. */
+    void chooseLevel(int level) {
+        machine.workload.chooseLevel(level);
+    }
+
     /** Lets another thread interrupt these steps once, at any point. */
     void interleave(Runnable steps, Runnable otherThread) {
         atAnyPoint(otherThread);

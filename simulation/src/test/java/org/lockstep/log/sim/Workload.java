@@ -85,6 +85,10 @@ final class Workload {
         policy = next;
     }
 
+    void chooseLevel(int next) {
+        level = next;
+    }
+
     boolean has(StorageFault fault) {
         return faults.contains(fault);
     }

@@ -13,13 +13,8 @@ import java.nio.file.Path;
 final class StateTables {
     private StateTables() {}
 
-    /** A new server creates its state once it knows the feature level. */
     static void await(EmbeddedEnsemble ensemble, int id) throws Exception {
-        Path directory = ensemble.dataDir(id).resolve("lockstep-3");
-        ensemble.await(
-                "the tables",
-                () -> Files.exists(directory.resolve("state.manifest"))
-                        && Files.notExists(directory.resolve("state.mdb")));
+        ensemble.await("the tables", () -> Files.exists(ensemble.dataDir(id).resolve("lockstep-3/state.manifest")));
     }
 
     /** Flips a bit of {@code data} in every table that has it. No merge may be running. */
