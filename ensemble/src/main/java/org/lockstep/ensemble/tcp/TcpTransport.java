@@ -301,10 +301,11 @@ public final class TcpTransport implements Transport {
 
     /** Why no version suits both this server and the speaker of {@code hello}; null if one does. */
     String versionObjection(Hello hello) {
-        if (hello.oldest() > ProtocolVersions.NEWEST || hello.newest() < ProtocolVersions.OLDEST) {
-            return Hello.mismatch(hello.oldest(), hello.newest());
+        int needed = ProtocolVersions.neededAt(featureLevel);
+        if (hello.newest() < needed && needed > ProtocolVersions.OLDEST) {
+            return tooOld(hello.newest()); // also for the lower version with which a refused 0.9.0 tries again
         }
-        return hello.newest() < ProtocolVersions.neededAt(featureLevel) ? tooOld(hello.newest()) : null;
+        return hello.oldest() > ProtocolVersions.NEWEST || hello.newest() < needed ? Hello.mismatch(hello.oldest(), hello.newest()) : null;
     }
 
     private String tooOld(int version) {
