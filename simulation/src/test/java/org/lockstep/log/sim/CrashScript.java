@@ -247,6 +247,7 @@ enum CrashScript {
 
     /** The log no longer has what the state has. */
     private static void leaveOldState(ScriptRun run) throws IOException {
+        run.chooseLevel(2);
         run.process(server -> {
             storeFirstState(server);
             checkpoint(server, 1, 70_000);

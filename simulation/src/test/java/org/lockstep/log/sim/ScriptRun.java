@@ -154,7 +154,8 @@ public final class ScriptRun implements Consumer<String> {
             Violation.require(server.isReplaced(), "the server has not noticed the copy: %s", e);
         }
         server.close();
-        Violation.require(copies.isEmpty() || copies.equals(machine.checksums()), "the server has changed the copy");
+        Map<Path, Integer> found = copies.isEmpty() ? copies : machine.checksums();
+        Violation.require(found.equals(copies), "the server has changed the copy from %s to %s", copies, found);
     }
 
     private static boolean isInGuardedCall() {

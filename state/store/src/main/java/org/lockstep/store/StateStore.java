@@ -10,7 +10,6 @@ import org.jspecify.annotations.NullMarked;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DiskSpace;
-import org.lockstep.files.StorageOptions;
 import org.lockstep.metrics.Meters;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.IncomingState;
@@ -54,10 +53,6 @@ public final class StateStore extends TableStore {
      */
     public static StateStore open(DataFiles directory, MetricRegistry registry) {
         return new StateStore(directory, StateFiles.limits(), System::nanoTime, registry);
-    }
-
-    public static StateStore open(DataFiles directory, StorageOptions unused, MetricRegistry registry) {
-        return open(directory, registry);
     }
 
     /** See {@link StateHealth#onDamage}. */

@@ -68,7 +68,7 @@ final class SequenceCounters {
 
     static String problem(String path, String why) {
         return "cannot raise the sequence counter of " + path + " (" + why + "), so sequential creates there may"
-                + " collide; repeat the restore as the super user at feature level 4, or restore into a new data directory";
+                + " collide; repeat the restore as the super user, or restore into a new data directory";
     }
 
     void finish() {

@@ -36,7 +36,7 @@ import org.lockstep.zkfiles.io.ScratchFile;
 final class SubtreeRestore implements AutoCloseable {
     static final String SYSTEM = "/zookeeper";
     private static final int ANY_VERSION = -1;
-    private static final String NEW_STATS = "; versions and times were not restored, which needs the super user and feature level 4";
+    private static final String NEW_STATS = "; versions and times were not restored, which needs the super user";
     private static final String NO_QUOTAS = "; the backup's quotas were not restored: set them with setquota";
     /** The default of {@code jute.maxbuffer}, and what a request may need besides its path, data and ACL. */
     private static final int REQUEST_BYTES_MAX = 0xfffff;

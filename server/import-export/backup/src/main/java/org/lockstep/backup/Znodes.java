@@ -84,7 +84,7 @@ interface Znodes extends AutoCloseable {
 
     void setAcl(String path, List<Acl> acl, int aversion);
 
-    /** Whether {@link #restoreStats} works: it needs the super user and feature level 4. */
+    /** Whether {@link #restoreStats} works: it needs the super user. */
     boolean acceptsStats();
 
     void restoreStats(List<RestoredStat> stats);
