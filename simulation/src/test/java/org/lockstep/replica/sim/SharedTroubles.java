@@ -273,16 +273,21 @@ final class SharedTroubles {
     }
 
     private void dieOnSlowDisks(Machine machine) {
-        SteadyClient holder = new SteadyClient(simulation, machine.serverId(), Work.READS);
+        List<SteadyClient> holders = IntStream.range(0, 4)
+                .mapToObj(i -> new SteadyClient(simulation, machine.serverId(), Work.READS))
+                .toList();
         pass(SECOND);
         slowDisks(3 * SECOND, () -> {
-            pass(between(6000, 12_000));
-            long sentAt = holder.sentAt();
-            holder.leave();
-            world.runTo(() -> !machine.state().hasSession(holder.sessionId()), 2 * TROUBLE_NANOS);
-            long lateNanos = world.now() - sentAt - SteadyClient.TIMEOUT_MILLIS * MILLI;
-            long commitNanos = 2 * 3100 * MILLI; // the fsync in flight, and its own
-            require(lateNanos <= 2 * SECOND + 2 * commitNanos, "a lock passes on %d ms late", lateNanos / MILLI);
+            long lateNanos = 0;
+            for (SteadyClient holder : holders) {
+                pass(between(3000, 6000));
+                long dueAt = holder.sentAt() + SteadyClient.TIMEOUT_MILLIS * MILLI;
+                holder.leave();
+                world.runTo(() -> !machine.state().hasSession(holder.sessionId()), 2 * TROUBLE_NANOS);
+                lateNanos += world.now() - dueAt;
+            }
+            long meanMillis = lateNanos / holders.size() / MILLI;
+            require(meanMillis <= 6500, "a lock passes on %d ms late on average", meanMillis); // two fsyncs and a tick
         });
     }
 
@@ -304,12 +309,12 @@ final class SharedTroubles {
         Machine next = machines.get(last.serverId() % machines.size());
         SteadyClient holder = new SteadyClient(simulation, last.serverId(), Work.READS);
         excused.addAll(clients);
-        slowDisks(1500 * MILLI, () -> {
+        slowDisks(800 * MILLI, () -> {
             pass(8 * SECOND);
-            holder.stayAway(16 * SECOND);
-            pass(14_900 * MILLI);
+            holder.stayAway(17 * SECOND);
+            pass(16_800 * MILLI);
             failAllProxies(last);
-            world.runTo(holder::isConnected, 2 * SECOND);
+            world.runTo(holder::isConnected, 1200 * MILLI);
             next.standStill(TROUBLE_NANOS);
             holder.leave();
             simulation.network().heal();

@@ -46,6 +46,10 @@ class SharedTroublesTest {
                 Scenario.FAR_OBSERVER_ON_SLOW_DISKS,
                 DISCONNECTED,
                 edit("frontend/session/Renewals", "SECONDS.toNanos(4)", "SECONDS.toNanos(1)")),
+        EVERY_EXPIRY_TAKES_TWO_MARKERS(
+                Scenario.DEATH_ON_SLOW_DISKS,
+                "a lock passes on",
+                edit("frontend/session/Expiries", "wasDisturbed = queue.wasDisturbed()", "wasDisturbed = true")),
         CLIENTS_WAIT_FOR_A_DEAD_MEMBER(
                 Scenario.RECONNECTION_IN_A_VIEW_CHANGE,
                 "cannot reconnect",
@@ -85,6 +89,8 @@ class SharedTroublesTest {
         LEAVES_OUT_A_SILENT_SERVER(Scenario.MOVE_BETWEEN_PARTITIONS, "is answered", withoutTheLastServer()),
         LEAVES_OUT_A_SERVER_THAT_SEEMS_TO_HAVE_EXITED(
                 Scenario.MOVE_PAST_A_FAILED_PROXY, "is answered", withoutTheLastServer()),
+        A_LOCK_PASSES_ON_WHILE_ITS_HOLDER_TRUSTS_IT(
+                Scenario.MOVE_AFTER_A_PROXY_FAILS, "while its client trusts it", withoutTheLastServer()),
         ALL_CLIENTS_WAIT_FOR_A_SILENT_SERVER(
                 Scenario.MOVE_BESIDE_A_SILENT_OBSERVER,
                 "cannot reconnect",
