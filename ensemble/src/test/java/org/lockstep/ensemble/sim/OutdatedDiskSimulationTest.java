@@ -74,6 +74,7 @@ class OutdatedDiskSimulationTest {
         outage.runUntil(() -> outage.simulation.checker().acknowledged().isPrefixOf(standby.applied()));
         standby.setFsyncNanos(3 * FAILURE_TIMEOUT_NANOS / 4);
 
+        outage.simulation.settings().setRestartGrace(0); // or the coordinator would wait for that promise
         outage.node(1).restoreDisk(firstCopy);
         outage.node(2).restoreDisk(secondCopy);
         outage.node(1).start();
@@ -88,9 +89,12 @@ class OutdatedDiskSimulationTest {
     static void run(long seed, PlantedBug bug) {
         SplittableRandom random = new SplittableRandom(seed);
         FsyncPolicy policy = FsyncPolicy.values()[random.nextInt(FsyncPolicy.values().length)];
-        Outage outage = new Outage(seed, 3, policy, bug);
         // With the lowest id, the standby coordinates, and both others can promise before its slow disk does.
+        // That matters only once the grace period is over.
         boolean standbyCoordinates = seed % 2 == 1;
+        Outage outage = new Outage(
+                Outage.config(seed, 3, policy, bug),
+                settings -> settings.setRestartGrace(standbyCoordinates ? 0 : SimConfig.RESTART_GRACE_NANOS));
         SimNode standby = outage.node(standbyCoordinates ? 1 : 1 + random.nextInt(3));
         SimNode first = outage.node(1 + standby.serverId() % 3);
         SimNode second = outage.node(1 + first.serverId() % 3);
