@@ -119,7 +119,6 @@ public final class Peers {
         /** See {@link Message.CommitLimit}; 0 if it has sent none. */
         public long commitLimitNanos;
         boolean isDisconnected;
-        boolean hasExited;
         public long answeredAt = NEVER;
         public long answeredMeAt = NEVER;
 
@@ -162,7 +161,6 @@ public final class Peers {
         }
         peer.heardAt = context.running.now();
         peer.isDisconnected = false;
-        peer.hasExited = false;
         peer.messages++;
     }
 
@@ -355,20 +353,6 @@ public final class Peers {
             peer.joinAt = NEVER;
             peer.isDisconnected = true;
         }
-    }
-
-    /** That process has probably exited. */
-    public void exited(MemberId process) {
-        Peer peer = of(process.serverId());
-        if (peer != null && process.equals(peer.member)) {
-            peer.hasExited = true;
-        }
-    }
-
-    /** Whether this incarnation is the last that was heard from its server, and has probably exited. */
-    public boolean hasExited(int serverId, long incarnation) {
-        Peer peer = of(serverId);
-        return peer != null && peer.hasExited && peer.member.incarnation() == incarnation;
     }
 
     /** The lowest {@link Message.CommitLimit} of the live members; 0 if none has sent one. */

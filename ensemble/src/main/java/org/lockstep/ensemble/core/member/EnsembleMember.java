@@ -70,11 +70,6 @@ public final class EnsembleMember {
         return lifecycle.status();
     }
 
-    /** Whether this incarnation is the last that was heard from its server, and has probably exited. */
-    public boolean hasExited(int serverId, long incarnation) {
-        return context.peers.hasExited(serverId, incarnation);
-    }
-
     /** What this process knows of the others. It is computed for each call. */
     public Standing standing() {
         return lifecycle.handler().standing(context.peers.contacts());

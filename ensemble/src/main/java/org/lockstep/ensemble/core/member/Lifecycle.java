@@ -270,7 +270,6 @@ final class Lifecycle {
     /** That process has probably exited. */
     void processGone(MemberId process) {
         causes.exited(process);
-        context.peers.exited(process);
     }
 
     private boolean awaitsRestart() {
