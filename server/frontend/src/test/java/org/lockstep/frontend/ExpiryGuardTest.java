@@ -112,6 +112,19 @@ class ExpiryGuardTest {
         assertEquals(ErrorCode.OK, client.answer().err());
     }
 
+    /** A member may have found the session due meanwhile, and its expiry would follow the report in the log. */
+    @Test
+    void aReportThatComesBackAfterTheTimeoutConfirmsNothing() throws Exception {
+        rig.beginView(List.of(server), other);
+        server.hold();
+        rig.skip(TIMEOUT + TIMEOUT / 100);
+        sendPingThatWaits();
+
+        server.release();
+
+        assertTrue(client.isClosedWithoutAWord());
+    }
+
     @Test
     void aStandbyThatCannotWriteToTheLogDropsItsClientAndKeepsTheSessionAlive() throws Exception {
         rig.beginView(List.of(server), other);

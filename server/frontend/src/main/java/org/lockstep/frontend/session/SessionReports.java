@@ -7,7 +7,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.frontend.connection.Connection;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.frontend.connection.FrontendClock;
 import org.lockstep.frontend.session.Renewals.Attach;
@@ -33,6 +35,7 @@ final class SessionReports {
 
     private final RequestOrder order;
     private final FrontendClock clock;
+    private final Consumer<Connection> closeIfInDoubt;
     /** Submitted, and neither applied here nor overdue; oldest first. */
     private final ArrayDeque<Report> inFlight = new ArrayDeque<>();
 
@@ -46,7 +49,8 @@ final class SessionReports {
     @SuppressWarnings("ArrayRecordComponent") // compared by identity
     private record Report(byte[] body, long dueMillis) {}
 
-    SessionReports(RequestOrder order, FrontendClock clock) {
+    SessionReports(RequestOrder order, FrontendClock clock, Consumer<Connection> closeIfInDoubt) {
+        this.closeIfInDoubt = closeIfInDoubt;
         this.order = order;
         this.clock = clock;
     }
@@ -84,6 +88,9 @@ final class SessionReports {
         unapplied.remove(report);
         progressMillis = clock.nowMillis();
         for (LocalSession session : sessions) {
+            if (session.connection != null) {
+                closeIfInDoubt.accept(session.connection); // a late report can have an expiry right behind it
+            }
             confirmed(session, submittedNanos);
             session.confirming = false;
         }

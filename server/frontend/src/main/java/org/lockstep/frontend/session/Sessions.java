@@ -49,7 +49,7 @@ public final class Sessions {
         queue = new ExpiryQueue(options.get().tickTimeMillis());
         guarded = new GuardedSessions(state, clock, ticks, queue);
         directory = new SessionDirectory(state, guarded::get);
-        reports = new SessionReports(order, clock);
+        reports = new SessionReports(order, clock, connection -> expiryGuard().closeIfInDoubt(connection));
         schedule = new ReportSchedule(guarded, reports, options, clock);
         pauses = new ServerPauses(guarded, queue, schedule, ticks, clock);
         stops = new TimerStops(order, guarded, pauses, schedule, ticks, clock);
