@@ -127,12 +127,11 @@ final class SubtreeRestore implements AutoCloseable {
             throw new ZooKeeperDataException("the backup has no znode " + top + " that can be restored");
         }
         try (Znodes connected = connecting.connect();
-                ScratchFile lists = new ScratchFile(ScratchFile.defaultDirectory(), space::beforeTemporaryWrite);
-                ScratchFile createdPaths = new ScratchFile(ScratchFile.defaultDirectory(), space::beforeTemporaryWrite)) {
+                ScratchFile lists = new ScratchFile(ScratchFile.defaultDirectory(), space::beforeTemporaryWrite)) {
             znodes = connected;
             rehearsal = isDryRun && connected instanceof Rehearsal.Server server ? new Rehearsal(server) : null;
             space.beforeFirstChange(() -> estimateGrowth(path -> null), () -> estimateGrowth(znodes::find));
-            restore(lists, new PathList(createdPaths));
+            restore(lists);
         }
     }
 
@@ -192,8 +191,8 @@ final class SubtreeRestore implements AutoCloseable {
     }
 
     /**
-     * Versions are restored only with the whole tree, and never lowered: the conditional writes and caches of running applications
-     * rely on never seeing one version with two values.
+     * Versions are restored only with the whole tree. The server lowers none in an ensemble that is in use, because conditional
+     * writes and caches rely on never seeing one version with two values.
      */
     private RestoredStat.Scope chooseScope() {
         if (!isWholeTree()) {
@@ -212,7 +211,7 @@ final class SubtreeRestore implements AutoCloseable {
         return SEQUENTIAL.matcher(path).matches();
     }
 
-    private void restore(ScratchFile lists, PathList created) {
+    private void restore(ScratchFile lists) {
         RestoredStat.Scope scope = chooseScope();
         if (!isUndelete) {
             progress.begin("looking for surplus znodes", backup.nodes.count());
@@ -220,12 +219,7 @@ final class SubtreeRestore implements AutoCloseable {
             progress.end();
         }
         PathList otherAcls = new PathList(lists); // they come last: who may not change one may still write the rest
-        forEach(isDryRun ? "comparing znodes" : "restoring znodes", (path, node) -> {
-            boolean wasMissing = compare(path, backup.nodes.load(node), otherAcls);
-            if (wasMissing && !isDryRun && scope == RestoredStat.Scope.VERSIONS) {
-                created.add(path);
-            }
-        });
+        forEach(isDryRun ? "comparing znodes" : "restoring znodes", (path, node) -> compare(path, backup.nodes.load(node), otherAcls));
         changes.send();
         if (isDryRun) {
             rehearse(check -> counterProblem = check.finish());
@@ -234,7 +228,7 @@ final class SubtreeRestore implements AutoCloseable {
         mayHaveWritten = true;
         if (znodes.acceptsStats()) {
             setAcls(otherAcls);
-            restoreStats(scope, created);
+            restoreStats(scope);
         } else {
             hasNewStats = true;
             SequenceCounters counters = new SequenceCounters(znodes);
@@ -281,8 +275,7 @@ final class SubtreeRestore implements AutoCloseable {
         }
     }
 
-    /** Returns whether the znode is missing. */
-    private boolean compare(String path, Node node, PathList otherAcls) {
+    private void compare(String path, Node node, PathList otherAcls) {
         List<Acl> acl = node.acl.entries();
         boolean lacksParent = missing != null && isBelow(path, missing);
         Znodes.Found found = lacksParent ? null : znodes.find(path);
@@ -308,10 +301,11 @@ final class SubtreeRestore implements AutoCloseable {
             } else {
                 changes.add(List.of(new Znodes.Change(kind, path, node.data, acl, ttlMillis, 0)), bytes);
             }
-        } else if (isBelow(path, top) && roles.apply(path) == Role.DELETED) {
+            return;
+        }
+        if (isBelow(path, top) && roles.apply(path) == Role.DELETED) {
             compareExisting(path, node, found, otherAcls);
         }
-        return found == null;
     }
 
     private void compareExisting(String path, Node node, Znodes.Found found, PathList otherAcls) {
@@ -362,34 +356,15 @@ final class SubtreeRestore implements AutoCloseable {
         return isUndelete || isBelow(path, restoredFrom) || path.equals(Paths.parentOf(restoredFrom)) && isSequential(restoredFrom);
     }
 
-    /** @param created the znodes that this restore has created in a tree that is in use, in the order of the walk */
-    private void restoreStats(RestoredStat.Scope scope, PathList created) {
+    private void restoreStats(RestoredStat.Scope scope) {
         Batch<RestoredStat> stats = new Batch<>(znodes::restoreStats);
-        String[] nextCreated = {created.isEmpty() ? null : created.remove()};
         forEach("restoring stats", (path, stored) -> {
             if (scope != RestoredStat.Scope.COUNTER || stored.sequenceCounter() != 0 && needsCounter(path)) {
                 Node node = backup.nodes.load(stored);
-                boolean isCreated = path.equals(nextCreated[0]);
-                if (isCreated) {
-                    nextCreated[0] = created.isEmpty() ? null : created.remove();
-                }
-                RestoredStat stat = scope == RestoredStat.Scope.VERSIONS && !isCreated ? raisingOnly(path, node)
-                        : RestoredStat.of(path, scope, node);
-                stats.add(List.of(stat), bytesOf(path, node));
+                stats.add(List.of(RestoredStat.of(path, scope, node)), bytesOf(path, node));
             }
         });
         stats.send();
-    }
-
-    /** For a znode that clients may know. Without a version to raise, none is sent, because it could undo a client's write. */
-    private RestoredStat raisingOnly(String path, Node node) {
-        Znodes.Found live = node.version == 0 && node.aversion == 0 ? null : znodes.find(path);
-        if (live == null || node.version <= live.version() && node.aversion <= live.aversion()) {
-            return RestoredStat.of(path, RestoredStat.Scope.COUNTER, node);
-        }
-        return new RestoredStat(path, RestoredStat.Scope.VERSIONS, node.dataHash(), node.czxid, node.mzxid, node.pzxid, node.ctimeMillis,
-                node.mtimeMillis, Math.max(node.version, live.version()), node.cversion, Math.max(node.aversion, live.aversion()),
-                node.owner);
     }
 
     private static boolean isSame(List<Acl> seen, List<Acl> wanted) {

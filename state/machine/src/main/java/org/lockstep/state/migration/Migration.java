@@ -37,6 +37,8 @@ public final class Migration {
     /** Leaves half of all views for the time after. */
     private static final long EPOCH_MAX = 1L << 30;
     private static final int RESTORE_LEVEL = 4;
+    /** From this feature level on, a restore into an ensemble in use lowers no version. */
+    private static final int RISING_VERSIONS_LEVEL = 9;
 
     private final Tree tree;
     private final NodeStore store;
@@ -340,7 +342,7 @@ public final class Migration {
             return ErrorCode.BAD_ARGUMENTS;
         }
         restoredZxid = highest;
-        stats.forEach(stat -> stat.applyTo(tree, requestZxid));
+        stats.forEach(stat -> stat.applyTo(tree, requestZxid, options.featureLevel() >= RISING_VERSIONS_LEVEL));
         return ErrorCode.OK;
     }
 

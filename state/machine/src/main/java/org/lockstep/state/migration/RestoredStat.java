@@ -95,8 +95,12 @@ public record RestoredStat(
         return ctimeMillis == live.ctimeMillis && mtimeMillis == live.mtimeMillis && owner == live.owner;
     }
 
-    /** Does nothing if the znode is missing or ephemeral. */
-    void applyTo(Tree tree, long zxid) {
+    /**
+     * Does nothing if the znode is missing or ephemeral.
+     *
+     * @param keepsHigherVersions whether {@link Scope#VERSIONS} only raises them
+     */
+    void applyTo(Tree tree, long zxid, boolean keepsHigherVersions) {
         Entry entry = tree.store.find(path);
         if (entry == null || Owner.isSession(entry.node().owner) || Owner.isSession(owner)) {
             return;
@@ -110,8 +114,11 @@ public record RestoredStat(
             return;
         }
         boolean withZxids = scope == Scope.ZXIDS;
-        boolean isOtherVersion = version != live.version;
-        boolean hasSameVersions = !isOtherVersion && counter == live.cversion && aversion == live.aversion;
+        boolean onlyRaises = keepsHigherVersions && !withZxids;
+        int newVersion = onlyRaises ? Math.max(version, live.version) : version;
+        int newAversion = onlyRaises ? Math.max(aversion, live.aversion) : aversion;
+        boolean isOtherVersion = newVersion != live.version;
+        boolean hasSameVersions = !isOtherVersion && counter == live.cversion && newAversion == live.aversion;
         if (!withZxids && hasSameVersions && hasTimesAndKindOf(live)) {
             return; // or a restore that changes one znode would write the whole tree again
         }
@@ -124,9 +131,9 @@ public record RestoredStat(
                         withZxids ? pzxid : live.pzxid,
                         ctimeMillis,
                         mtimeMillis,
-                        version,
+                        newVersion,
                         counter,
-                        aversion,
+                        newAversion,
                         live.childCount,
                         owner,
                         live.acl,
