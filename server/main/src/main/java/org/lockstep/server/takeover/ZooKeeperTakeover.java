@@ -10,6 +10,7 @@ import org.lockstep.directory.DataDirectory;
 import org.lockstep.directory.Founding;
 import org.lockstep.directory.MissingVolume;
 import org.lockstep.ensemble.core.MemberId;
+import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.DirectoryLock;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.server.ExitCode;
@@ -112,8 +113,10 @@ public final class ZooKeeperTakeover {
         }
     }
 
+    /** An older release may have noted or announced a level that this one does not serve. */
     private Importer importer(ZooKeeperData data, int featureLevel) {
-        return new Importer(data, config.sharedSettings().withFeatureLevel(featureLevel));
+        int level = Math.max(featureLevel, SharedSettings.LEVEL_OLDEST_SERVED);
+        return new Importer(data, config.sharedSettings().withFeatureLevel(level));
     }
 
     private static void tell(ZooKeeperData data) {
