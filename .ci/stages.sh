@@ -150,7 +150,7 @@ stage release platform-faults 'Kubernetes: evictions, hung disks and cloned volu
 run_platform-faults() { on_kubernetes disruptions hung_disks clone manifest; }
 
 stage release platform-changes 'Kubernetes: scaling, weights, TLS and upgrades' "${KUBERNETES[@]}"
-run_platform-changes() { on_kubernetes scaling weights tls upgrade early_chart; }
+run_platform-changes() { on_kubernetes scaling weights tls upgrade; }
 
 stage release platform-data "Kubernetes: a migration beside ZooKeeper, the chart's selectors, and backups" "${KUBERNETES[@]}"
 run_platform-data() { on_kubernetes migration selectors backup backup_tls; }

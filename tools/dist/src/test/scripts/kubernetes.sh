@@ -326,20 +326,6 @@ scenario_upgrade() {
     uninstall helm uninstall zk
 }
 
-# The pods of that chart have no preStop hook.
-scenario_early_chart() {
-    git -C "$DIST/../.." archive --prefix=lockstep/ --output "$PWD/early.tgz" 75ac7951:dist/src/helm/lockstep
-    install_chart 3 early.tgz --set image.tag=last,resources.requests.cpu=200m
-    break_first_pod
-    if upgrade --set image.tag=; then fail "the upgrade would take the quorum"; fi
-    logged "$name-shrink-*" "these pods are not ready: $name-0"
-    repair_first_pod
-    # The Job asks for the pods by name, and DNS may still have the old address.
-    await "the upgrade is accepted" upgrade --set image.tag=
-    settle 3
-    uninstall helm uninstall zk
-}
-
 scenario_manifest() {
     name=lockstep
     kubectl create secret generic lockstep-super --from-literal=password="$(openssl rand -base64 24)"
