@@ -2,6 +2,7 @@ package org.lockstep.server;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.SharedSettings;
@@ -37,17 +38,26 @@ final class UpgradeCheck {
             return Optional.empty();
         }
         List<Finding> findings = probe(config);
-        for (int i = 0; i < findings.size(); i++) {
-            String server = "server " + ensemble.peers().get(i).serverId();
-            if (findings.get(i) == Finding.OLDER_RELEASE) {
-                return explain(server + " runs a release before 0.9.0");
-            }
-            // Beside newer data, such a peer is merely behind.
-            if (findings.get(i) == Finding.LOWER_LEVEL && level < SharedSettings.LEVEL_OLDEST_SERVED) {
-                return explain(server + " runs below feature level " + SharedSettings.LEVEL_OLDEST_SERVED);
-            }
+        List<Integer> older = serversWith(Finding.OLDER_RELEASE, findings, ensemble);
+        List<Integer> lower = serversWith(Finding.LOWER_LEVEL, findings, ensemble);
+        // Beside data that needs no change, such peers are merely behind, unless they are the ensemble.
+        boolean wouldChangeData = level < SharedSettings.LEVEL_OLDEST_SERVED;
+        long olderVoters = older.stream().filter(ensemble.voterIds()::contains).count();
+        if (!older.isEmpty() && (wouldChangeData || 2 * olderVoters >= ensemble.voterIds().size())) {
+            return explain("server " + older.getFirst() + " runs a release before 0.9.0");
+        }
+        if (!lower.isEmpty() && wouldChangeData) {
+            return explain(
+                    "server " + lower.getFirst() + " runs below feature level " + SharedSettings.LEVEL_OLDEST_SERVED);
         }
         return Optional.empty();
+    }
+
+    private static List<Integer> serversWith(Finding finding, List<Finding> findings, EnsembleConfig ensemble) {
+        return IntStream.range(0, findings.size())
+                .filter(i -> findings.get(i) == finding)
+                .mapToObj(i -> ensemble.peers().get(i).serverId())
+                .toList();
     }
 
     private static Optional<String> explain(String problem) {
@@ -66,11 +76,11 @@ final class UpgradeCheck {
         }
     }
 
-    /** @throws StartException with the {@link #refusal} */
+    /** @throws StartException with the {@link #refusal}, and a code after which systemd does not try again */
     static void require(ServerConfig config) {
         try {
             refusal(config).ifPresent(reason -> {
-                throw new StartException(ExitCode.UNABLE_TO_ACCESS_DATADIR, reason, null);
+                throw new StartException(ExitCode.INVALID_INVOCATION, reason, null);
             });
         } catch (ConfigException e) {
             throw new StartException(ExitCode.INVALID_INVOCATION, e.getMessage(), e);
