@@ -21,6 +21,10 @@ The annotation tells the aliases of this chart in one release apart. Charts up t
   {{- $alias := get (.metadata.annotations | default dict) "lockstep/chart" | default $top.Chart.Name -}}
   {{- if or (eq .metadata.name $name) (and $isLockstep (eq $release $top.Release.Name) (eq $alias $top.Chart.Name)) -}}
     {{- $own = append $own .metadata.name -}}
+    {{- $labels := dig "spec" "template" "metadata" "labels" dict . -}}
+    {{- if and (ne (get $labels "app.kubernetes.io/name" | default "lockstep") "lockstep") (not (hasKey $labels "lockstep/role")) -}}
+      {{- fail (printf "the pods of %s are from a chart before 0.8.0, and the Services would no longer select them: upgrade to 0.9.0 first" .metadata.name) -}}
+    {{- end -}}
   {{- end -}}
 {{- end -}}
 {{- if and $own (not (has $name $own)) -}}

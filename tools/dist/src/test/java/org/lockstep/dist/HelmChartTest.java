@@ -404,6 +404,12 @@ class HelmChartTest {
         Commands.Result result = Commands.run(List.of("helm", "template", "app", directory.toString()));
         assertEquals(fails, result.exitCode() != 0, result.output());
         assertEquals(fails, result.output().contains("would start an empty ensemble"), result.output());
+
+        String earlyPods = "template: {metadata: {labels: {app.kubernetes.io/name: zookeeper}}, spec";
+        Path values = directory.resolve("values.yaml");
+        Files.writeString(values, Files.readString(values).replace("template: {spec", earlyPods));
+        String output = Commands.run(List.of("helm", "template", "app", directory.toString())).output();
+        assertEquals(fails || name.equals("zookeeper"), output.contains("upgrade to 0.9.0 first"), output);
     }
 
     /** Names, labels and the way of scaling differ: Kubernetes cannot change those of an installed manifest. */
