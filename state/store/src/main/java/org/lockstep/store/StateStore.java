@@ -42,6 +42,7 @@ public final class StateStore extends TableStore {
         Meters.gauge(registry, "state.fetches", this::fetchCount);
         Meters.gauge(registry, "state.merges", this::sweeps);
         Meters.gauge(registry, "state.merge.backlog.bytes", this::unmergedBytes);
+        Meters.gauge(registry, "state.migration.pending", () -> 0L);
         Meters.gauge(registry, "io.budget.bytes.per.second", directory.ioBudget()::bytesPerSecond);
         directory.stateOpened();
     }

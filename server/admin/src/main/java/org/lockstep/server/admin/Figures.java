@@ -60,6 +60,7 @@ public final class Figures {
             Figure.metric("state.merges", Kind.COUNTER, "merges", "Completed merges of the runs into the base"),
             Figure.metric("state.files", Kind.GAUGE, "files", "Tables and value files of the state"),
             Figure.metric("state.fetches", Kind.COUNTER, "fetches", "Page cache misses that a request waited for"),
+            Figure.metric("state.migration.pending", Kind.GAUGE, "", "Always 0, because old data is converted before the server serves"),
             Figure.metric("io.budget.bytes.per.second", Kind.GAUGE, "", "Current limit of background I/O"),
             Figure.metric("state.checked", Kind.GAUGE, "", "1 once the state has been checked after startup"),
             Figure.timer("state.checkpoint", "Duration of one checkpoint"),
