@@ -138,7 +138,7 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
      * replies advanced that zxid, a cut between two of them would lose the events of the second.
      */
     static long replyZxid(Request request, StateMachine state) {
-        return Math.min(relativeZxid(request), state.lastZxid());
+        return Math.max(0, Math.min(relativeZxid(request), state.lastZxid()));
     }
 
     static boolean isSetWatches(Request request) {
