@@ -34,9 +34,6 @@ public record SharedSettings(
     public static final int LEVEL_REPLICATED = 2;
     /** The first level at which the state is stored in tables that are written once. */
     public static final int LEVEL_TABLES = 3;
-    /** The first level at which the log carries event positions and sessions' silence, and view changes are quick. */
-    public static final int LEVEL_SESSION_PROGRESS = 4;
-
     /** The first level at which views carry a {@link Lineage}. */
     public static final int LEVEL_HISTORIES = 5;
 

@@ -3,7 +3,6 @@ package org.lockstep.frontend.session;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.wire.JuteWriter;
@@ -16,7 +15,7 @@ import org.lockstep.wire.OpCode;
  */
 @NullMarked
 final class SilenceReports {
-    /** In place of a view's id, marks a report for {@link RefusedSessions}. Older releases ignore it as outdated. */
+    /** In place of a view's id, marks a report for {@link RefusedSessions}. */
     static final long REFUSAL = -1;
 
     private static final int MAX_SESSIONS = 4000;
@@ -39,10 +38,7 @@ final class SilenceReports {
     }
 
     private static void submit(RequestOrder order, JuteWriter body) {
-        if (order.state().featureLevel() >= SharedSettings.LEVEL_SESSION_PROGRESS) {
-            byte[] ids = Identities.NONE.encoded();
-            order.submit(reply -> {}, OpCode.SESSIONS_SILENT, 0, 0, 0, ids, body.array(), 0, body.length());
-        }
+        order.submit(reply -> {}, OpCode.SESSIONS_SILENT, 0, 0, 0, Identities.NONE.encoded(), body.array(), 0, body.length());
     }
 
     static void submitRefusal(RequestOrder order, LocalSession session, int refusedMillis) {
