@@ -15,84 +15,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
-import org.lockstep.ensemble.core.SharedSettings;
-import org.lockstep.files.FeatureLevelMark;
 
-/** An earlier release that docs/reference/releases.md names, built from the git history into {@code home}. */
+/** The last release that docs/reference/releases.md names, built from the git history into {@code home}. */
 public record Release(String commit, Path home) {
     private static final int EXIT_DATA_DIRECTORY = 3;
 
-    /** All releases, oldest first. Only tests that are tagged {@code release} may use those before the last. */
-    static List<Release> all() throws IOException, InterruptedException {
-        return build("../.ci/build-releases");
-    }
-
-    /** Builds the releases that are missing. */
-    private static List<Release> build(String... command) throws IOException, InterruptedException {
-        Process build = new ProcessBuilder(command).redirectErrorStream(true).start();
+    /** Builds it if it is missing. */
+    public static Release latest() throws IOException, InterruptedException {
+        Process build = new ProcessBuilder("../.ci/build-releases", "--last")
+                .redirectErrorStream(true)
+                .start();
         String output = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, build.waitFor(), output);
-        return output.lines()
-                .filter(line -> line.matches("[0-9a-f]+ /.*"))
-                .map(line -> line.split(" ", 2))
-                .map(words -> new Release(words[0], Path.of(words[1])))
-                .toList();
-    }
-
-    /** All but the last, oldest first. */
-    static List<Release> older() throws IOException, InterruptedException {
-        List<Release> all = all();
-        return all.subList(0, all.size() - 1);
-    }
-
-    static Release first() throws IOException, InterruptedException {
-        return all().get(0);
-    }
-
-    /** The last release that knows only feature level 1. */
-    static Release lastOfLevel1() throws IOException, InterruptedException {
-        return all().get(1);
-    }
-
-    /** The last release that keeps its state in {@code state.mdb}. */
-    static Release lastOfLevel2() throws IOException, InterruptedException {
-        return all().get(2);
-    }
-
-    /** The last release that lacks feature level 4. */
-    public static Release lastOfLevel3() throws IOException, InterruptedException {
-        return all().get(3);
-    }
-
-    /** The last release that lacks feature level 5. */
-    public static Release lastOfLevel4() throws IOException, InterruptedException {
-        return all().get(4);
-    }
-
-    /** The last release that lacks feature level 6. */
-    public static Release lastOfLevel5() throws IOException, InterruptedException {
-        return all().get(5);
-    }
-
-    /** The last release that lacks feature level 7. */
-    public static Release lastOfLevel6() throws IOException, InterruptedException {
-        return all().get(6);
-    }
-
-    /** The last release that lacks feature level 8. */
-    public static Release lastOfLevel7() throws IOException, InterruptedException {
-        return all().get(7);
-    }
-
-    public static Release latest() throws IOException, InterruptedException {
-        return build("../.ci/build-releases", "--last").get(0);
+        String[] words = output.lines().toList().getLast().split(" ", 2);
+        return new Release(words[0], Path.of(words[1]));
     }
 
     /** Makes the next start of a server run this release. */
     public ServerOptions install(ServerOptions options) {
-        // The server's module was server/ before 982d3cb0.
-        Path module = home.resolve(Files.isDirectory(home.resolve("server/main")) ? "server/main" : "server");
-        return options.lockstepJars(module.resolve("target/lockstep-server.jar").toString());
+        return options.lockstepJars(
+                home.resolve("server/main/target/lockstep-server.jar").toString());
     }
 
     /** Makes the next start of a server run the build under test. */
@@ -128,7 +70,7 @@ public record Release(String commit, Path home) {
         server.launch();
         assertEquals(EXIT_DATA_DIRECTORY, server.awaitExit(ServerProcess.PATIENCE), server.logTail());
         assertTrue(
-                server.logTail().matches("(?s).*lockstep-([4-9]|1[01]) was written by another version.*"),
+                server.logTail().matches("(?s).*lockstep-[0-9]+ was written by another version.*"),
                 server.logTail());
         assertEquals(before, contents(server.dataDir()));
     }
@@ -143,17 +85,6 @@ public record Release(String commit, Path home) {
         }
         hashes.remove(dataDir.resolve("lockstep.lock"));
         return hashes;
-    }
-
-    /** Waits until tables have replaced the server's {@code state.mdb}. */
-    static void awaitTables(ServerProcess server) throws Exception {
-        Path files = server.dataDir().resolve("lockstep-3");
-        TwoEnsembles.until("state.mdb is gone", () -> {
-            assertTrue(server.isAlive(), server::logTail);
-            return Files.notExists(files.resolve("state.mdb"));
-        });
-        assertTrue(Files.exists(files.resolve("state.manifest")));
-        assertTrue(FeatureLevelMark.read(server.dataDir()) >= SharedSettings.LEVEL_TABLES);
     }
 
     /** A value of {@code mntr}, or -1 if the server does not report it now. */
