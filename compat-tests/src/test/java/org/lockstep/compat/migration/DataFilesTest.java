@@ -153,6 +153,24 @@ class DataFilesTest {
         assertWhole(read(data));
     }
 
+    /** ASCII is the default of Java 17 and older without a locale, as in many containers and services. */
+    @Test
+    void pathsThatWereHashedInAsciiAreNoDivergence() throws Exception {
+        ServerOptions options = new ServerOptions(directory).heapMegabytes(256).set("preAllocSize", "1024")
+                .jvmFlag("-Dfile.encoding=US-ASCII");
+        Path data = directory.resolve("data");
+        try (ApacheProcess apache = new ApacheProcess(options)) {
+            apache.start();
+            ZooKeeper client = new ZooKeeper(apache.connectString(), TIMEOUT_MILLIS, event -> { });
+            try {
+                client.create("/caf\u00e9", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                assertWhole(read(data));
+            } finally {
+                client.close();
+            }
+        }
+    }
+
     @Test
     void aDamagedSnapshotIsPassedOverForTheOneBefore() throws Exception {
         Path data = copy();

@@ -264,7 +264,7 @@ public final class ZooKeeperData implements AutoCloseable {
     /** Whether the tree has the digest that ZooKeeper has written down; only to be asked if it {@linkplain #hasDigest has} one. */
     public boolean isDigestEqual() {
         boolean isAsLoaded = transactionCount == 0 && loaded.lostCount() == 0; // saves reading all data again
-        return (isAsLoaded ? loaded.digest() : tree.digest()) == digest.value();
+        return (isAsLoaded ? loaded.digest() : tree.digest()) == digest.value() || tree.digestInAscii() == digest.value();
     }
 
     /** Throws unless {@link #isDigestEqual}. {@code dataDir} is named in the message. */

@@ -1,5 +1,7 @@
 package org.lockstep.zkfiles;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.lockstep.state.AclList;
 import org.lockstep.state.Node;
 import org.lockstep.state.Owner;
@@ -250,10 +253,19 @@ public final class ZooKeeperTree implements SnapshotFile.Sink, TransactionTarget
 
     /** The digest of the whole tree as ZooKeeper 3.6 and later keep it: a sum over all nodes but those of the system. */
     long digest() {
+        return digest(path -> path);
+    }
+
+    private long digest(UnaryOperator<String> spelling) {
         NodeDigest digest = new NodeDigest();
         long[] sum = new long[1];
-        forEach("computing the digest", (path, node) -> sum[0] += digestOf(digest, path, node, nodes.dataOf(node)));
+        forEach("computing the digest", (path, node) -> sum[0] += digestOf(digest, spelling.apply(path), node, nodes.dataOf(node)));
         return sum[0];
+    }
+
+    /** ZooKeeper hashes paths in the JVM's default encoding, which up to Java 17 is ASCII if no locale is set. */
+    long digestInAscii() {
+        return digest(path -> new String(path.getBytes(US_ASCII), US_ASCII));
     }
 
     /** What one znode adds to the digest, which does not cover ACLs. */
