@@ -227,7 +227,7 @@ final class SimDirectory implements Storage, OwnerRecord {
         imported = null;
         if (!fitsTwoStates && stored.mark() != null) {
             refusedImports++;
-            throw new StateDoesNotFitException("the disk is too small", header, true, () -> true);
+            throw new StateDoesNotFitException("the disk is too small", header, true);
         }
         machine.volume().beginImport(header, simulation.offeredBytes().get(ByteBuffer.wrap(header)));
         return StateDisk.copyIn(header, machine.process(), whole -> imported = whole);

@@ -296,7 +296,7 @@ final class Volume implements WatchedDisk {
             }
             long ownBytes = machine.stored().bytes();
             boolean fitsInstead = ownBytes > 0 && bytes + space.replacementMarginBytes() - ownBytes <= freeBytes();
-            throw new StateDoesNotFitException("the disk is too small", mark, fitsInstead, () -> true);
+            throw new StateDoesNotFitException("the disk is too small", mark, fitsInstead);
         }
         importBytes = bytes;
         replacementBytes = 0;

@@ -1,6 +1,5 @@
 package org.lockstep.state;
 
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** The disk has too little space for another server's state. The message says how much is needed. */
@@ -10,13 +9,11 @@ public final class StateDoesNotFitException extends RuntimeException {
 
     private final byte[] mark;
     private final boolean fitsInstead;
-    private final transient BooleanSupplier isWorthRetrying;
 
-    public StateDoesNotFitException(String message, byte[] mark, boolean fitsInstead, BooleanSupplier isWorthRetrying) {
+    public StateDoesNotFitException(String message, byte[] mark, boolean fitsInstead) {
         super(message);
         this.mark = mark.clone();
         this.fitsInstead = fitsInstead;
-        this.isWorthRetrying = isWorthRetrying;
     }
 
     /** The mark of the state that was offered. */
@@ -27,10 +24,5 @@ public final class StateDoesNotFitException extends RuntimeException {
     /** Whether it is known to fit once this server's own state is deleted. */
     public boolean fitsInstead() {
         return fitsInstead;
-    }
-
-    /** False while another attempt would only fill the disk again. It measures the free space, so it may block. */
-    public boolean isWorthRetrying() {
-        return isWorthRetrying.getAsBoolean();
     }
 }

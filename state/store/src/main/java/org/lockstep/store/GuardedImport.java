@@ -11,7 +11,7 @@ import org.lockstep.store.common.StateChunks;
 
 /**
  * Receives a state without filling the disk. It checks the announced size before it writes anything, and the free space
- * before each chunk, because older releases announce no size and other programs may write too.
+ * before each chunk, because that size is an estimate and other programs may write too.
  */
 @NullMarked
 final class GuardedImport implements IncomingState {
@@ -67,8 +67,7 @@ final class GuardedImport implements IncomingState {
                 + freeBytes / MEBIBYTE + " MB are free";
         boolean fitsInstead =
                 announcedBytes > 0 && ownBytes > 0 && neededBytes - ownBytes + extraMarginBytes <= freeBytes;
-        return new StateDoesNotFitException(
-                message, mark, fitsInstead, () -> announcedBytes > 0 || freeBytes() >= neededBytes);
+        return new StateDoesNotFitException(message, mark, fitsInstead);
     }
 
     @Override
