@@ -199,7 +199,9 @@ public final class ServerDirectories implements AutoCloseable {
         try (lock) {
             if (!closed) {
                 markLeftovers();
-                runMark.end();
+                if (ownFiles.check() == null) { // else the mark may be the copy's
+                    runMark.end();
+                }
                 directories.stream()
                         .filter(directory -> !innerCopies.containsAll(MixedData.copiesIn(directory)))
                         .forEach(directory -> MixedData.mark(directory, true));
