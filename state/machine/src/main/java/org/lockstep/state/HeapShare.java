@@ -1,6 +1,6 @@
 package org.lockstep.state;
 
-import org.lockstep.wire.HeapSizes;
+import org.lockstep.state.collections.HeapSizes;
 
 /**
  * How much heap may go to something that clients make and that must stay in memory: watches, or the paths of ephemerals. The two

@@ -8,7 +8,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Set;
-import org.lockstep.wire.TextFiles;
+import org.lockstep.server.config.TextFiles;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 
 /** Gets the super user's password from where other users of the machine do not see it, as they do command lines. */

@@ -22,7 +22,6 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.server.config.ConfigSyntax.Entry;
 import org.lockstep.wire.IoErrors;
-import org.lockstep.wire.TextFiles;
 
 /**
  * A zoo.cfg or a dynamic configuration file, read the way its author meant it: keys in any letter case, values without

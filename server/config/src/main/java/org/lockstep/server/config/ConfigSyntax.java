@@ -9,7 +9,6 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.wire.TextFiles;
 
 /** The syntax of zoo.cfg: Java properties, plus the quotes and trailing comments that people add to values. */
 @NullMarked

@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.server.config.ConfigSyntax.Entry;
-import org.lockstep.wire.TextFiles;
 
 /**
  * Keeps the file that {@code dynamicConfigFile} names current, as ZooKeeper does: each version goes to a new file,

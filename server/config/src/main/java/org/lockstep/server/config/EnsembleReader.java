@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
-import org.lockstep.wire.TextFiles;
 
 /** Reads who the servers are, which of them this is ({@code myid}), and how long they wait for each other. */
 final class EnsembleReader {

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import org.lockstep.wire.TextFiles;
 
 /**
  * A file with keys or certificates.

@@ -4,7 +4,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.lockstep.wire.HeapSizes;
+import org.lockstep.state.collections.HeapSizes;
 import org.lockstep.wire.MemoryShare;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

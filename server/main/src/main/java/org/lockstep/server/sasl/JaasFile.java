@@ -14,7 +14,7 @@ import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.lockstep.wire.TextFiles;
+import org.lockstep.server.config.TextFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

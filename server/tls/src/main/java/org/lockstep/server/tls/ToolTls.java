@@ -20,10 +20,10 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.server.config.ClientProperties;
 import org.lockstep.server.config.ConfigException;
+import org.lockstep.server.config.TextFiles;
 import org.lockstep.wire.ClientText;
 import org.lockstep.wire.Dialer;
 import org.lockstep.wire.IoErrors;
-import org.lockstep.wire.TextFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.lockstep.wire.HeapSizes;
 
 /**
  * A bag of paths that finds those above a given one in time linear in its length, however deep it is, and however many of them

@@ -11,11 +11,11 @@ import org.lockstep.state.Owner;
 import org.lockstep.state.Turn;
 import org.lockstep.state.cache.Entry;
 import org.lockstep.state.cache.Overlay;
+import org.lockstep.state.collections.HeapSizes;
 import org.lockstep.state.collections.LongMap;
 import org.lockstep.state.collections.PathPrefixes;
 import org.lockstep.state.sessions.Session;
 import org.lockstep.state.tables.TableChanges;
-import org.lockstep.wire.HeapSizes;
 
 /**
  * The nodes and everything that follows from them: counts, ephemerals by session, what the reaper looks after, which paths

@@ -2,7 +2,7 @@ package org.lockstep.state.watches;
 
 import java.nio.charset.StandardCharsets;
 import java.util.function.IntConsumer;
-import org.lockstep.wire.HeapSizes;
+import org.lockstep.state.collections.HeapSizes;
 
 /**
  * The watches of one table on one path, as a hash table by watcher id. A watch is one {@code long}, so the garbage collector has

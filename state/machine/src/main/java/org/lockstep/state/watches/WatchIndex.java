@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.state.collections.HeapSizes;
 import org.lockstep.state.collections.PagedList;
-import org.lockstep.wire.HeapSizes;
 
 /**
  * Finds the watches on a path. It uses linear hashing, so it grows and shrinks by one bucket at a time, and never

@@ -13,9 +13,9 @@ import org.lockstep.state.AclList;
 import org.lockstep.state.HeapShare;
 import org.lockstep.state.Turn;
 import org.lockstep.state.acl.AccessControl;
+import org.lockstep.state.collections.HeapSizes;
 import org.lockstep.state.collections.PathPrefixes;
 import org.lockstep.wire.EventType;
-import org.lockstep.wire.HeapSizes;
 import org.lockstep.wire.Perms;
 
 /**

@@ -1,4 +1,4 @@
-package org.lockstep.wire;
+package org.lockstep.server.config;
 
 import java.io.CharConversionException;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package org.lockstep.wire;
+package org.lockstep.state.collections;
 
 import org.jspecify.annotations.NullMarked;
 

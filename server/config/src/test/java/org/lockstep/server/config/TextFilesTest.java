@@ -1,4 +1,4 @@
-package org.lockstep.wire;
+package org.lockstep.server.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
