@@ -148,7 +148,8 @@ public final class FixedLog {
     }
 
     /** Creates a session with a random password, and returns its id. */
-    static long applyLevel9(StateMachine machine, GoldenFile results, PasswordHash hash) throws MalformedRecordException {
+    static long applyLevel9(StateMachine machine, GoldenFile results, PasswordHash hash)
+            throws MalformedRecordException {
         machine.useOptions(9, StateOptions.DEFAULTS);
         new FixedLog(machine, results).apply("create session", OpCode.CREATE_SESSION, out -> {
             owner(out, 10_000);

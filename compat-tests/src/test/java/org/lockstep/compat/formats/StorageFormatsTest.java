@@ -343,7 +343,8 @@ class StorageFormatsTest {
             ChunkReader reader = new ChunkReader(export.header());
             for (byte[] chunk = export.next(); chunk != null; chunk = export.next()) {
                 reader.read(
-                        chunk, (table, key, value) -> entries.add(new Entry(STATE_TABLES.get(table), key, bytes(value))));
+                        chunk,
+                        (table, key, value) -> entries.add(new Entry(STATE_TABLES.get(table), key, bytes(value))));
             }
         }
         for (Entry entry : entries) {

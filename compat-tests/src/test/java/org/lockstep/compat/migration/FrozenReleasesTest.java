@@ -152,8 +152,8 @@ class FrozenReleasesTest {
     @MethodSource("releases")
     void soDoesOneThatRanWithoutFsyncs(FrozenRelease release) throws Exception {
         expected = release.unpack("no-sync", directory);
-        assertStandaloneServerOpens(
-                options -> options.set("fsyncPolicy", "no-sync").jvmFlag("-Dlockstep.bootId=" + ReleaseFreezer.BOOT_ID));
+        assertStandaloneServerOpens(options ->
+                options.set("fsyncPolicy", "no-sync").jvmFlag("-Dlockstep.bootId=" + ReleaseFreezer.BOOT_ID));
     }
 
     /** The servers have other ports now, which changes the digests. So an offline replay checks those first. */

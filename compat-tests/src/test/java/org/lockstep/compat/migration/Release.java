@@ -70,8 +70,7 @@ public record Release(String commit, Path home) {
         server.launch();
         assertEquals(EXIT_DATA_DIRECTORY, server.awaitExit(ServerProcess.PATIENCE), server.logTail());
         assertTrue(
-                server.logTail().matches("(?s).*lockstep-[0-9]+ was written by another version.*"),
-                server.logTail());
+                server.logTail().matches("(?s).*lockstep-[0-9]+ was written by another version.*"), server.logTail());
         assertEquals(before, contents(server.dataDir()));
     }
 

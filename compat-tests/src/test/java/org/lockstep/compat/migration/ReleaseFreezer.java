@@ -52,15 +52,18 @@ final class ReleaseFreezer {
         ReleaseFreezer freezer = new ReleaseFreezer(release, work);
         Consumer<ServerOptions> given = options -> settings.forEach(options::set);
         freezer.freeze("standalone", 1, given);
-        freezer.freeze("no-sync", 1, given.andThen(options -> options.set("fsyncPolicy", "no-sync")
-                .set("maxUnsyncedMillis", "60000")));
+        freezer.freeze(
+                "no-sync",
+                1,
+                given.andThen(options -> options.set("fsyncPolicy", "no-sync").set("maxUnsyncedMillis", "60000")));
         freezer.freeze("ensemble", 3, given);
         new FrozenRelease(name).pack(freezer.frozen);
     }
 
     private void freeze(String name, int size, Consumer<ServerOptions> settings) throws Exception {
         Path target = Files.createDirectories(frozen.resolve(name));
-        boolean takesBackups = name.equals("standalone") && Files.exists(release.home().resolve("bin/zkBackup.sh"));
+        boolean takesBackups =
+                name.equals("standalone") && Files.exists(release.home().resolve("bin/zkBackup.sh"));
         String admin = ServerProcess.HOST + ":" + FreePorts.next();
         Properties expected = new Properties();
         try (EnsembleProcesses servers = EnsembleProcesses.standaloneOrEnsemble(
@@ -174,7 +177,8 @@ final class ReleaseFreezer {
 
     private Process follow(String admin, Path to) throws Exception {
         Path output = work.resolve("follow.log");
-        Process follow = release.startScript(output, "zkBackup.sh", "--follow", "--server", admin, "--to", to.toString());
+        Process follow =
+                release.startScript(output, "zkBackup.sh", "--follow", "--server", admin, "--to", to.toString());
         TwoEnsembles.until("the backup has a state", () -> {
             assertTrue(follow.isAlive(), Files.readString(output));
             return !filesIn(to, "order\\.[0-9a-f]+").isEmpty();
@@ -198,7 +202,9 @@ final class ReleaseFreezer {
         Path output = work.resolve("backup.log");
         String plain = target.resolve("plain").toString();
         assertEquals(
-                0, release.runScript(output, "zkBackup.sh", "--server", admin, "--to", plain), Files.readString(output));
+                0,
+                release.runScript(output, "zkBackup.sh", "--server", admin, "--to", plain),
+                Files.readString(output));
     }
 
     static List<Path> filesIn(Path directory, String pattern) throws IOException {

@@ -32,7 +32,9 @@ class HandshakeFormatsTest {
             golden.add(
                     "refusal " + reason + " has code " + Refusal.valueOf(reason).code());
         }
-        golden.add("refusal", new Hello(Hello.Kind.REFUSED, null, 0, null, Refusal.values()[0], "why", 2, 2, null).encode());
+        golden.add(
+                "refusal",
+                new Hello(Hello.Kind.REFUSED, null, 0, null, Refusal.values()[0], "why", 2, 2, null).encode());
 
         Frames frames = new Frames(UnpooledByteBufAllocator.DEFAULT, 1024, false);
         golden.add("frame of a message", release(frames.of(new Message.Data(Samples.SLOT, 1))));

@@ -9,7 +9,5 @@ public record Release(String name, int level, int protocolVersion) {
      * LevelPlan} derives the seeds' shares from this list.
      */
     public static final List<Release> ALL = List.of(
-            new Release("0.10.0", 9, 10),
-            new Release("0.9.0", 8, 9),
-            new Release("0.9.0 with featureLevel=7", 7, 9));
+            new Release("0.10.0", 9, 10), new Release("0.9.0", 8, 9), new Release("0.9.0 with featureLevel=7", 7, 9));
 }

@@ -41,8 +41,8 @@ class RestartLeaseTest {
     @Tag("planted")
     @Test
     void theSimulatorFindsAVoterThatDoesNotWait() {
-        PlantedCore planted = new PlantedCore(
-                List.of(PlantedBug.edit("context/Leases", "withMargin(LeaseLength.NANOS_MAX)", "0")));
+        PlantedCore planted =
+                new PlantedCore(List.of(PlantedBug.edit("context/Leases", "withMargin(LeaseLength.NANOS_MAX)", "0")));
         planted.assertFinds("may hold a lease", () -> new RestartLeaseTest().theyWaitForTheLongestLease());
     }
 

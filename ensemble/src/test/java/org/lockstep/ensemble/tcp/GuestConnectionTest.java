@@ -162,8 +162,7 @@ class GuestConnectionTest {
         opened.add(socket);
         MemberId self = new MemberId(serverId, new UUID(serverId, 1), 1);
         PeerAddress address = new PeerAddress(serverId, host, second.port());
-        socket.getOutputStream()
-                .write(new Hello(Hello.Kind.ORDER, self, 1, null, null, null, 9, 10, address).encode());
+        socket.getOutputStream().write(new Hello(Hello.Kind.ORDER, self, 1, null, null, null, 9, 10, address).encode());
 
         byte[] prefix = socket.getInputStream().readNBytes(Hello.PREFIX_BYTES);
         int rest = ByteBuffer.wrap(prefix).getShort(Hello.PREFIX_BYTES - Short.BYTES);

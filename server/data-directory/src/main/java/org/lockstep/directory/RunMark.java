@@ -85,7 +85,8 @@ final class RunMark {
 
     /** Also if the list is missing: a power loss may have emptied it, and some systems have no inodes. */
     private static boolean hasListedFile(Path mark) throws IOException {
-        List<String> listed = new String(Files.readAllBytes(mark), US_ASCII).lines().toList();
+        List<String> listed =
+                new String(Files.readAllBytes(mark), US_ASCII).lines().toList();
         return listed.isEmpty()
                 || identities(mark.resolveSibling("")).stream()
                         .anyMatch(present -> listed.stream().anyMatch(present::startsWith));
@@ -99,7 +100,8 @@ final class RunMark {
         List<String> identities = new ArrayList<>();
         for (String name : WRITTEN_IN_PLACE) {
             Path file = directory.resolve(name);
-            if (Files.exists(file) && file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            if (Files.exists(file)
+                    && file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
                 BasicFileAttributes times = Files.readAttributes(file, BasicFileAttributes.class);
                 boolean hasCreation = !times.creationTime().equals(times.lastModifiedTime());
                 identities.add(name + " " + Files.getAttribute(file, "unix:ino") + " "
@@ -119,7 +121,8 @@ final class RunMark {
                 DurableFiles.syncDirectory(directory); // also for a mark that the last stop has deleted
             }
             byte[] content = readApplying();
-            ByteBuffer.wrap(content).putLong(ID_OFFSET, ThreadLocalRandom.current().nextLong());
+            ByteBuffer.wrap(content)
+                    .putLong(ID_OFFSET, ThreadLocalRandom.current().nextLong());
             try (FileChannel file = write(applying, content)) {
                 file.force(true);
             }

@@ -43,7 +43,8 @@ final class UpgradeCheck {
         // Beside data that needs no change, such peers are merely behind, unless they are the ensemble.
         boolean wouldChangeData = level < SharedSettings.LEVEL_OLDEST_SERVED;
         long olderVoters = older.stream().filter(ensemble.voterIds()::contains).count();
-        if (!older.isEmpty() && (wouldChangeData || 2 * olderVoters >= ensemble.voterIds().size())) {
+        if (!older.isEmpty()
+                && (wouldChangeData || 2 * olderVoters >= ensemble.voterIds().size())) {
             return explain("server " + older.getFirst() + " runs a release before 0.9.0");
         }
         if (!lower.isEmpty() && wouldChangeData) {

@@ -234,8 +234,7 @@ final class StateThreads implements AutoCloseable {
         history.transfer = Transfer.BEGUN;
         List<byte[]> chunks = history.received.chunks(1 << 10 << random.nextInt(8));
         int arriving = random.nextInt(4) == 0 ? 1 + random.nextInt(chunks.size()) : chunks.size();
-        try (ReceivedState copy =
-                StateFiles.receive(directory, workload.tableLimits(), chunks.get(0))) {
+        try (ReceivedState copy = StateFiles.receive(directory, workload.tableLimits(), chunks.get(0))) {
             chunks.subList(1, arriving).forEach(copy::write);
         }
         if (arriving == chunks.size()) {

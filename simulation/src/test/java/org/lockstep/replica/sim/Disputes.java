@@ -133,7 +133,8 @@ final class Disputes {
 
     /** Empty unless the comparison of states keeps that server's clients out. */
     private String advice(int id) {
-        RoleReport refusal = machine(id).isUp() ? machine(id).replica().digests().refusal() : null;
+        RoleReport refusal =
+                machine(id).isUp() ? machine(id).replica().digests().refusal() : null;
         return refusal == null ? "" : refusal.toString();
     }
 

@@ -110,7 +110,10 @@ class SharedTroublesTest {
         }
 
         private static List<SourceEdit> withoutTheLastServer() {
-            return edit("frontend/session/Renewals", "serverIds.add(owner.serverId())", "serverIds.remove(owner.serverId())");
+            return edit(
+                    "frontend/session/Renewals",
+                    "serverIds.add(owner.serverId())",
+                    "serverIds.remove(owner.serverId())");
         }
     }
 

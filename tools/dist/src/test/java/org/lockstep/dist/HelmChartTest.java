@@ -408,7 +408,8 @@ class HelmChartTest {
         String earlyPods = "template: {metadata: {labels: {app.kubernetes.io/name: zookeeper}}, spec";
         Path values = directory.resolve("values.yaml");
         Files.writeString(values, Files.readString(values).replace("template: {spec", earlyPods));
-        String output = Commands.run(List.of("helm", "template", "app", directory.toString())).output();
+        String output = Commands.run(List.of("helm", "template", "app", directory.toString()))
+                .output();
         assertEquals(fails || name.equals("zookeeper"), output.contains("upgrade to 0.9.0 first"), output);
     }
 

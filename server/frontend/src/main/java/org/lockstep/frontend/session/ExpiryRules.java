@@ -84,13 +84,12 @@ final class ExpiryRules {
 
     /** Rule E6. For the client of another server, only the reports can show that it was on schedule. */
     private static SessionTimer cutOff(SessionTimer timer, Client client, CutOff event) {
-        boolean isOnSchedule =
-                switch (client) {
-                    case CONNECTED, KEPT_WAITING -> hadPingedBy(timer, event.nowMillis());
-                    case DISCONNECTED -> false;
-                    case ELSEWHERE ->
-                        timer.heardSinceOutage() && hadPingedBy(timer, event.stoppedMillis() - event.reportMillis());
-                };
+        boolean isOnSchedule = switch (client) {
+            case CONNECTED, KEPT_WAITING -> hadPingedBy(timer, event.nowMillis());
+            case DISCONNECTED -> false;
+            case ELSEWHERE ->
+                timer.heardSinceOutage() && hadPingedBy(timer, event.stoppedMillis() - event.reportMillis());
+        };
         return isOnSchedule ? restarted(timer, Math.max(timer.startMillis(), event.stoppedMillis())) : timer;
     }
 

@@ -38,7 +38,16 @@ final class SilenceReports {
     }
 
     private static void submit(RequestOrder order, JuteWriter body) {
-        order.submit(reply -> {}, OpCode.SESSIONS_SILENT, 0, 0, 0, Identities.NONE.encoded(), body.array(), 0, body.length());
+        order.submit(
+                reply -> {},
+                OpCode.SESSIONS_SILENT,
+                0,
+                0,
+                0,
+                Identities.NONE.encoded(),
+                body.array(),
+                0,
+                body.length());
     }
 
     static void submitRefusal(RequestOrder order, LocalSession session, int refusedMillis) {

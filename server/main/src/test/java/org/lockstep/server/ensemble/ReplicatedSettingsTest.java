@@ -114,7 +114,7 @@ class ReplicatedSettingsTest {
     @Tag("release")
     @Test
     void aFeatureLevelIsActivatedOnlyWhenAllServersAllowIt() throws Exception {
-        try (               EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4)) {
+        try (EmbeddedEnsemble ensemble = new EmbeddedEnsemble(dir, "durable", 4).withObserver(4)) {
             ensemble.with(3, "featureLevel", "7")
                     .with(1, "featureLevel", "8")
                     .with(4, "featureLevel", "8")

@@ -43,7 +43,9 @@ public final class OldFiles {
 
     private static Stream<Path> existing(Path manifest, String... names) {
         String suffix = manifest.getFileName().toString().substring(DataFiles.MANIFEST_FILE.length());
-        return Stream.of(names).map(name -> manifest.resolveSibling(name + suffix)).filter(Files::exists);
+        return Stream.of(names)
+                .map(name -> manifest.resolveSibling(name + suffix))
+                .filter(Files::exists);
     }
 
     /** Durably deletes what {@link #list} finds. */

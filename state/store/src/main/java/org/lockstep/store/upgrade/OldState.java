@@ -54,7 +54,8 @@ public final class OldState implements AutoCloseable {
         nodes = env.table("nodes");
         system = env.table("system");
         large = env.hasTable("large") ? env.table("large") : null;
-        deltaTables = Deltas.TABLES.stream().filter(env::hasTable).map(env::table).toList();
+        deltaTables =
+                Deltas.TABLES.stream().filter(env::hasTable).map(env::table).toList();
         for (Table table : Table.values()) {
             smallTables.put(table, env.table(table.name().toLowerCase(Locale.ROOT)));
         }
@@ -110,7 +111,8 @@ public final class OldState implements AutoCloseable {
     private byte @Nullable [] systemEntry(String name) {
         byte[] key = name.getBytes(UTF_8);
         try (Txn<ByteBuffer> txn = env.read()) {
-            ByteBuffer value = system.get(txn, ByteBuffer.allocateDirect(key.length).put(0, key));
+            ByteBuffer value =
+                    system.get(txn, ByteBuffer.allocateDirect(key.length).put(0, key));
             return value == null ? null : CheckedValues.contentOf(value);
         }
     }

@@ -62,8 +62,7 @@ public record AdminResponse(String json, Fields fields) {
             throws IOException {
         int status = connection.getResponseCode();
         if (status == HttpURLConnection.HTTP_NOT_FOUND) {
-            throw new RefusedException("it keeps no " + subject
-                    + ": it is Apache ZooKeeper, or not an admin server");
+            throw new RefusedException("it keeps no " + subject + ": it is Apache ZooKeeper, or not an admin server");
         }
         boolean ok = status == HttpURLConnection.HTTP_OK;
         byte[] body;
