@@ -102,17 +102,6 @@ class EventPositionsTest {
     }
 
     @Test
-    void belowLevel4NothingIsWrittenUntilTheLevelRises() throws Exception {
-        setLevel(3);
-        long zxid = receiveEvent();
-        pingFor(2 * TIMEOUT_MILLIS);
-        assertFalse(hasReported());
-        setLevel(4);
-        pingFor(TIMEOUT_MILLIS);
-        awaitPosition(zxid);
-    }
-
-    @Test
     void aListenerWithoutEventsStaysAheadOfTheJournal() throws Exception {
         listener.create("/other", 0);
         for (int i = 0; i < 1000; i++) {

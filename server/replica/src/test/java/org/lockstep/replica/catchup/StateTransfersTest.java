@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -28,7 +30,6 @@ import org.lockstep.state.OutgoingState;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.store.StateStore;
-import org.lockstep.store.common.StateTransferException;
 
 /** A copy of the state that is under way when its sender begins another incarnation. */
 class StateTransfersTest {
@@ -50,7 +51,16 @@ class StateTransfersTest {
             StateMachine state = new StateMachine(store, new StateOptions(false, true, true, false, true, 1 << 20));
             state.beginView(1, 0);
             store.write(state.freeze(Positions.toMark(Position.beginOf(1))));
-            OutgoingState export = store.export(1024, 1 << 20);
+            OutgoingState reader = store.export(1024, 1 << 20);
+            CountDownLatch closed = new CountDownLatch(1);
+            OutgoingState export = (OutgoingState) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {OutgoingState.class},
+                    (proxy, method, arguments) -> {
+                        Object result = method.invoke(reader, arguments);
+                        if (method.getName().equals("close")) {
+                            closed.countDown();
+                        }
+                        return result;
+                    });
             StateTransfers transfers = new StateTransfers(loop, new OneExport(export), 
                     new TransferHolds(loop, null, from -> () -> {}, () -> 0, 0, () -> Long.MAX_VALUE), bytes -> {}, LostWrites.decode(null),
                     (at, lost) -> {}, (evidence, offered) -> Optional.of("always"), stream -> {});
@@ -60,20 +70,7 @@ class StateTransfersTest {
             assertNotNull(export.next());
 
             loop.runAndWait(transfers::end);
-            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(180);
-            while (!isClosed(export)) {
-                assertTrue(System.nanoTime() < deadlineNanos, "the reader stays open");
-                Thread.sleep(1);
-            }
-        }
-    }
-
-    private static boolean isClosed(OutgoingState export) {
-        try {
-            export.next();
-            return false;
-        } catch (StateTransferException closed) {
-            return true;
+            assertTrue(closed.await(180, TimeUnit.SECONDS), "the reader stays open");
         }
     }
 
