@@ -83,9 +83,13 @@ public record Lineage(List<History> histories) {
         return null;
     }
 
-    /** Whether the two certainly mean different views by {@code viewId}, which both must have reached. */
+    /**
+     * Whether the two may mean different views by {@code viewId}, which both must have reached. Nobody can vouch for a
+     * view that is older than all listed histories. 0 stands for no view.
+     */
     public boolean differsAt(long viewId, Lineage other) {
-        return remembers(viewId) && other.remembers(viewId) && !Objects.equals(at(viewId), other.at(viewId));
+        boolean isForgotten = !remembers(viewId) || !other.remembers(viewId);
+        return isForgotten ? viewId > 0 : !Objects.equals(at(viewId), other.at(viewId));
     }
 
     private boolean isRestore(long viewId) {

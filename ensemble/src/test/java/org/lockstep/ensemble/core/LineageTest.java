@@ -55,7 +55,7 @@ class LineageTest {
         Lineage shared = lineage(sharedHistories, 7);
         Lineage branch = shared.with(history(500, 8, Loss.NONE));
         for (Lineage other : List.of(shared, shared.with(history(500, 9, Loss.NONE)))) {
-            for (long viewId = 1; viewId <= 501; viewId++) {
+            for (long viewId = sharedHistories < 63 ? 1 : 2L * sharedHistories; viewId <= 501; viewId++) {
                 assertEquals(viewId >= 500, differ(viewId, branch, other), "view " + viewId);
             }
         }
@@ -71,10 +71,11 @@ class LineageTest {
     }
 
     @Test
-    void aServerInAForgottenHistoryIsTrusted() {
+    void aServerInAForgottenHistoryIsNotTrusted() {
         Lineage stranger = lineage(1, 8);
         assertTrue(differ(3, lineage(64, 7), stranger));
-        assertFalse(differ(3, lineage(65, 7), stranger));
+        assertTrue(differ(3, lineage(65, 7), stranger));
+        assertFalse(differ(0, lineage(65, 7), Lineage.NONE), "a blank server");
         assertTrue(differ(4, lineage(65, 7), stranger));
     }
 

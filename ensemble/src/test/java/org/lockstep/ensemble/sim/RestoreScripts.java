@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
+import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 
@@ -40,6 +41,21 @@ final class RestoreScripts {
         Copies copies = Copies.take(run);
         run.runMillis(500);
         copies.restoreWithoutThird(run);
+    }
+
+    /** The same, and server 3 stays away until the others have forgotten the history of the copies. */
+    static void longAgo(ScriptedRun run) {
+        inSameView(run);
+        for (int i = 0; i <= Lineage.HISTORIES_MAX; i++) {
+            long viewId = run.node(2).view().viewId();
+            run.kill(1);
+            run.start(1);
+            run.await(
+                    "view after the restart",
+                    () -> run.node(1).view() != null
+                            && run.node(2).view() != null
+                            && run.node(2).view().viewId() > viewId);
+        }
     }
 
     /** Server 3 wakes up as a member of a later view, whose id the others have used again. */
