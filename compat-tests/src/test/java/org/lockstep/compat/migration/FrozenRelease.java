@@ -101,7 +101,7 @@ record FrozenRelease(String name) {
         return section;
     }
 
-    /** The sessions and digests in the last checkpoint of a stopped server. Releases before 0.3 have only one digest. */
+    /** The sessions and digests in the last checkpoint of a stopped server. Releases before 0.3 have one digest. */
     static Map<String, String> checkpointIn(Path dataDir) {
         try (DataDirectory directory = DataDirectory.open(dataDir, StorageOptions.DEFAULT);
                 StateStore store = StateStore.open(directory, new MetricRegistry())) {

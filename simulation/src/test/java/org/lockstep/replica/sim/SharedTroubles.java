@@ -56,7 +56,7 @@ final class SharedTroubles {
         DEATH_ON_SLOW_DISKS,
         /** The clients of the survivors move while the dead member holds up all commits. */
         RECONNECTION_IN_A_VIEW_CHANGE,
-        /** The view change outlasts a session's timeout. The observer's clients have to move, and keep their sessions. */
+        /** The view change outlasts a session's timeout. The observer's clients move, and keep their sessions. */
         CRASH_BESIDE_AN_OBSERVER,
         /** A member's own slot waits for its disk, which the others must not take for a broken link. */
         UNSYNCED_WRITES_ON_SLOW_DISKS,

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * ZooKeeper's {@code group.N} and {@code weight.N}. A quorum has most of the weight in most of the groups that have any.
+ * ZooKeeper's {@code group.N} and {@code weight.N}. A quorum has most of the weight in most groups that have any.
  * Lockstep only counts voters, so it keeps that promise only if every set of {@code minView} voters is such a quorum.
  */
 @NullMarked

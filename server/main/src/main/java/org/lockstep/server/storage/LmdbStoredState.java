@@ -52,7 +52,7 @@ public final class LmdbStoredState implements StoredState {
         return Objects.requireNonNull(room);
     }
 
-    /** By how much the state's files may grow while it is checked, so that no client is refused because of the check. */
+    /** By how much the state's files may grow while it is checked, so that no client is refused because of that. */
     public long scrubGrowthBytesMax() {
         return store.diskSpace().spareBytes();
     }

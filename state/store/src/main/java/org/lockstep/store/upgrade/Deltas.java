@@ -17,7 +17,7 @@ import org.lockstep.files.MetaPages;
  * The updates in a {@code state.mdb} that were not merged into its table of znodes yet. They lie in two tables, as runs
  * that are sorted by the znode's key. This class merges the runs, and so holds only one entry of each.
  *
- * <p>An entry's key is the table's epoch (4 bytes) and a position (4), so a newer entry has a higher one. Its value is a
+ * <p>An entry's key is the table's epoch (4 bytes) and a position (4), so newer entries have higher ones. A value is a
  * checksum (4), whether it begins a run (1), the length of the znode's key (2), that key, and the znode's record. An
  * entry without a record means that the table of znodes is current.
  */
@@ -48,7 +48,7 @@ final class Deltas {
         }
     }
 
-    /** @param sizes the stored number of entries in each table, which reveals a lost one; null before the first entry */
+    /** @param sizes each table's stored number of entries, which reveals a lost one; null before the first entry */
     Deltas(Path file, Txn<ByteBuffer> txn, List<Dbi<ByteBuffer>> tables, byte @Nullable [] sizes) {
         this.txn = txn;
         ByteBuffer found = ByteBuffer.allocate(TABLES.size() * Integer.BYTES);

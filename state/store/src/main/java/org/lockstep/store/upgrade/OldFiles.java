@@ -33,7 +33,7 @@ public final class OldFiles {
         return file.endsWith(PLACEHOLDER);
     }
 
-    /** All old files that belong to the state of {@code manifest}. The placeholder is first, since it could hide a loss. */
+    /** All old files of the state of {@code manifest}. The placeholder is first, since it could hide a loss. */
     public static List<Path> list(Path manifest) {
         return existing(manifest, PLACEHOLDER, LMDB, LMDB + ".new")
                 .flatMap(file -> Stream.of(Path.of(file + "-lock"), file))

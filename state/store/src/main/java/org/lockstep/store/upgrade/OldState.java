@@ -34,7 +34,7 @@ import org.lockstep.wire.MalformedRecordException;
  *
  * <p>The tables {@code nodes} and those named after a {@link Table} have the same entries as today's state, and
  * {@code system} has the disk id, the mark and the content digest. Level 2 added {@link Deltas}, and the table
- * {@code large} with the data of each {@link LargeValue}. Every value starts with a {@linkplain CheckedValues checksum}.
+ * {@code large} with the data of each {@link LargeValue}. Each value starts with a {@linkplain CheckedValues checksum}.
  */
 @NullMarked
 public final class OldState implements AutoCloseable {
