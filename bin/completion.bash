@@ -32,7 +32,7 @@ _lockstep_words() {
         backup:*) echo --to --server --password-file --timeout --rate --follow --rotate --keep --metrics ;;
         restore:*) echo --subtree --undelete --deletion --overwrite --server --password-file --dry-run --delete --to-time --to-zxid --verify ;;
         import:*) echo --log-dir --id --feature-level --check --trust-empty-snapshot ;;
-        export:*) echo --log-dir --zoo-cfg ;;
+        export:*) echo --log-dir --zoo-cfg --yes ;;
         recover:*) echo --config --dry-run --yes --join ;;
         migrate:*)
             echo --from --server --to --password-file --rate --logs --stop --gone --unproven --foreign-acls --over-limits --without-logs
