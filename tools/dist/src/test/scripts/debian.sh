@@ -49,7 +49,8 @@ drop_in() {
 copy_service() {
     cp -a /etc/lockstep "/etc/lockstep$1"
     sed -i "s|/lockstep$|&$1|; s|^clientPort=.*|clientPort=218$1\nadmin.enableServer=false|" "/etc/lockstep$1/zoo.cfg"
-    systemctl cat lockstep | sed "s|Directory=lockstep$|&$1|; s|^\[Service]|&\nEnvironment=ZOOCFGDIR=/etc/lockstep$1|" \
+    rm "/etc/lockstep$1/zoo.cfg.members"
+    systemctl cat lockstep | sed "s|Directory=lockstep\b.*|Directory=lockstep$1|; s|^\[Service]|&\nEnvironment=ZOOCFGDIR=/etc/lockstep$1|" \
         >"/etc/systemd/system/lockstep$1.service"
 }
 

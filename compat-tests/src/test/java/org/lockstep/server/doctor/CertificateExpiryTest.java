@@ -123,7 +123,7 @@ class CertificateExpiryTest {
             bundle.add(ca("public" + i, SOON).buildSelfSigned());
         }
         assertFindings(server, bundle, "ok .*CN=server.*");
-        assertQuiet(config("ssl.trustStore.location="));
+        assertQuiet(config("ssl.trustStore.location=", "ssl.clientAuth=none"));
         assertFindings(certificate("server", 300).buildIssuedBy(bundle.get(7)), bundle, "warn .*CN=public7 .*");
     }
 
