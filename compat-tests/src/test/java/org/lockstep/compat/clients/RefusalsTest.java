@@ -35,11 +35,12 @@ class RefusalsTest {
         ServerOptions options = new ServerOptions(directory).heapMegabytes(128).logLevel("INFO")
                 .set("metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
                 .set("metricsProvider.httpHost", ServerProcess.HOST).set("metricsProvider.httpPort", "" + metricsPort);
-        try (ServerProcess server = new LockstepProcess(options).start()) {
+        try (ServerProcess server = new LockstepProcess(options).start(); RawClient owner = new RawClient(server)) {
+            long sessionId = owner.handshake(0, TIMEOUT_MILLIS, 0, new byte[16]).getSessionId();
             check(server, "lockstep_refused_frame_size_total", client -> client.write(new byte[] {1, 0, 0, 0}));
             check(server, "lockstep_refused_malformed_total", client -> client.write(RawClient.framed(new byte[3])));
             check(server, "lockstep_refused_session_password_total",
-                    client -> client.handshake(0, TIMEOUT_MILLIS, 7, new byte[16]));
+                    client -> client.handshake(0, TIMEOUT_MILLIS, sessionId, new byte[16]));
             check(server, "lockstep_refused_client_ahead_total", client ->
                     assertThrows(IOException.class, () -> client.handshake(Long.MAX_VALUE, TIMEOUT_MILLIS, 0, new byte[16])));
             long dropped = count(server, "connection_drop_count");
