@@ -29,15 +29,17 @@ class SilentSourceTest {
     }
 
     private static void run(long seed) {
-        SimConfig config = Outage.config(seed, 3, FsyncPolicy.WRITE_BARRIER, PlantedBug.NONE);
+        SimConfig config = Outage.config(seed, 5, FsyncPolicy.WRITE_BARRIER, PlantedBug.NONE);
         Outage outage = new Outage(config, settings -> settings.follow(LevelPlan.NEWEST));
         outage.node(1).kill(false);
+        outage.node(4).kill(false);
         outage.requireWrites(2 * SECOND, SECOND);
         outage.node(2).kill(false);
         outage.node(3).kill(false);
+        outage.node(5).kill(false);
         outage.simulation.settings().setPolicy(2, FsyncPolicy.DURABLE);
-        outage.node(1).start();
-        outage.node(2).start();
+        // The grace period for server 5 runs only while a majority is present without the source.
+        List.of(1, 2, 3, 4).forEach(id -> outage.node(id).start());
         outage.runFor((350 + 50 * seed) * MILLI);
         outage.node(2).pause(900 * MILLI);
         outage.requireWrites(10 * SECOND, SECOND);
