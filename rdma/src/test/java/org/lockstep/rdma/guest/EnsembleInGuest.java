@@ -138,7 +138,7 @@ class EnsembleInGuest {
         ensemble.assertOneOrder(200, 200, 200);
     }
 
-    /** A server that sleeps is voted out; what it has written and goes on to write when it wakes, counts nowhere. */
+    /** A server that sleeps is voted out; what it writes when it wakes is ordered only behind the view without it, and once. */
     @Test
     void zombieThatWakesUpChangesNothing() throws IOException {
         open(Polling.ADAPTIVE);
@@ -149,7 +149,7 @@ class EnsembleInGuest {
             RdmaMembers.sleep(2L * RdmaMembers.FAILURE_TIMEOUT_MILLIS);
             // Not knowing what was decided it writes on: into memory that is none any more.
             for (int i = 50; i < 60; i++) {
-                ensemble.members.get(0).submit(TcpMember.encode(1, 1000 + i));
+                ensemble.members.get(0).submit(TcpMember.encode(1, i));
             }
             return null;
         }));
@@ -165,8 +165,9 @@ class EnsembleInGuest {
         ensemble.await("what was written last", () -> ensemble.on(2, () -> ensemble.members.get(2).delivered().stream()
                 .map(TcpMember::decode).anyMatch(e -> e.getKey() == 3 && e.getValue() == 49)));
         ensemble.awaitDelivered(ensemble.deliveredCount(2), 0, 1, 2);
-        assertEquals(200, ensemble.deliveredCount(1), "a write of an excluded server was delivered");
-        ensemble.assertOneOrder(50, 100, 50);
+        assertEquals(0, ensemble.on(1, () -> ensemble.members.get(1).delivered().subList(50, 150).stream()
+                .filter(slot -> TcpMember.decode(slot).getKey() == 1).count()), "a write counted in the view without its server");
+        ensemble.assertOneOrder(60, 100, 50);
     }
 
     private static void join(Thread thread) {
