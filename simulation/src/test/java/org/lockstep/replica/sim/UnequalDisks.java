@@ -375,6 +375,7 @@ final class UnequalDisks {
 
     private void needAfterQueueThatJustFits() {
         small.volume().leaveFree(BACKLOG_BYTES - MEBIBYTE);
+        pass(200 * MILLI); // its planted bug shows only for some offsets from the periodic checks
         needAfter(leak::passThroughQueue);
     }
 
