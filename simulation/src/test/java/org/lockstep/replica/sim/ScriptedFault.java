@@ -26,12 +26,16 @@ record ScriptedFault(Class<?> script, Enum<?> scenario, String violation, List<S
     }
 
     void assertDetected() throws Exception {
+        assertDetectedInRun(1);
+    }
+
+    void assertDetectedInRun(long number) throws Exception {
         ClassLoader withFault = new BrokenReplica(edits);
         Class<?> scenarios = withFault.loadClass(scenario.getDeclaringClass().getName());
         Method run = withFault.loadClass(script.getName()).getDeclaredMethod("run", scenarios, long.class);
         run.setAccessible(true);
         Object same = scenarios.getEnumConstants()[scenario.ordinal()];
-        Throwable failure = assertThrows(InvocationTargetException.class, () -> run.invoke(null, same, 1L))
+        Throwable failure = assertThrows(InvocationTargetException.class, () -> run.invoke(null, same, number))
                 .getCause();
         assertEquals(SimulationFailure.class.getName(), failure.getClass().getName(), failure::toString);
         assertTrue(failure.getMessage().contains(violation), failure.getMessage());

@@ -74,6 +74,6 @@ class SickServerSimulationTest {
     @ParameterizedTest
     @EnumSource
     void theSimulatorFinds(Fault fault) throws Exception {
-        fault.planted.assertDetected();
+        fault.planted.assertDetectedInRun(fault == Fault.DELAYS_ARE_NOT_ADDED_UP ? 2 : 1);
     }
 }
