@@ -2,9 +2,9 @@ package org.lockstep.ensemble.sim;
 
 import java.util.List;
 import java.util.function.Consumer;
+import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.Message;
 import org.lockstep.ensemble.core.Position;
-import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 

@@ -22,7 +22,9 @@ class RestoredDisksTest {
 
     private enum Bug {
         HISTORIES_NOT_COMPARED(
-                Script.RESTORE_BEHIND_FOLLOWER, MIXED, edit("Lineage", "!Objects.equals(at(viewId), other.at(viewId))", "false")),
+                Script.RESTORE_BEHIND_FOLLOWER,
+                MIXED,
+                edit("Lineage", "!Objects.equals(at(viewId), other.at(viewId))", "false")),
         FORGOTTEN_HISTORY_TRUSTED(Script.RESTORE_LONG_AGO, MIXED, edit("Lineage", "? viewId > 0", "? false")),
         DROPPED_WRITES_OVERWRITTEN(
                 Script.RESTORE_IN_SAME_VIEW, "overwrites", edit("Lineage", "if (isInRange", "if (false")),
