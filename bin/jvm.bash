@@ -10,6 +10,7 @@ readonly INITIAL_HEAP_MIB=96
 readonly OTHER_COLLECTOR='\+Use(Serial|Parallel|Shenandoah|Z)GC|-UseG1GC|(\+Never|-Always)ActAsServerClassMachine'
 # The launcher also takes -mx.
 readonly MAX_HEAP='-X?mx|-XX:MaxHeapSize='
+readonly LEAST_HEAP='-Xms|-XX:InitialHeapSize=|-XX:MinHeapSize='
 readonly INITIAL_HEAP='-Xm[sn]|(Initial|Min|SoftMax)HeapSize|InitialRAM|NewSize'
 # Such a file may contain any flag.
 readonly FLAG_FILE='-XX:(VMOptionsFile|Flags)=|[[:space:]]@'
@@ -76,7 +77,7 @@ heap_fits() { (($1 <= $2 / 2 || $1 + $1 / 16 + NATIVE_MIB <= $2)); }
 # -Xmx stays: the server's budgets follow it, so a lower one would refuse watches and ephemerals that fit.
 keep_heap_small() {
     local initial young=-XX:MaxNewSize=
-    initial=$(users_size '-Xms|-XX:InitialHeapSize=|-XX:MinHeapSize=')
+    initial=$(users_size "$LEAST_HEAP")
     if ((initial == 0)) || ! heap_fits "$initial" "$1"; then
         LIMIT_FLAGS+=("-Xms$(($1 / 4))m")
         # G1 would shrink the young generation for mixed collections, and then grow the heap because they are so frequent.
@@ -122,4 +123,55 @@ choose_archive() {
     ! user_sets "-Xshare|-XX:(Shared|DumpLoadedClassList|\\+RecordDynamic)|$FLAG_FILE" || return 1
     if flags_allow_cache && find_archive cache; then return; fi
     find_archive server || :
+}
+
+# find_trial_flags FLAG...: sets TRIAL_FLAGS, with which a second JVM fails where the server's would, but takes none of a running
+# server's ports, files or memory. They include those of the JVM's own variables. Sets TRIAL_LOGS to the files to delete afterwards.
+find_trial_flags() {
+    local most
+    TRIAL_FLAGS=() TRIAL_LOGS=()
+    add_trial_text "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
+    add_trial_flags "$@"
+    add_trial_text "${_JAVA_OPTIONS:-}"
+    TRIAL_FLAGS+=(-XX:-AlwaysPreTouch -XX:-UseLargePages)
+    # An initial size above the maximum stays, for the JVM to refuse.
+    most=$(users_size "$MAX_HEAP")
+    ((most > 0 && $(users_size "$LEAST_HEAP") > most)) || TRIAL_FLAGS+=(-Xms16m)
+}
+
+# Splits $1 at blanks outside quotes, as the JVM does.
+add_trial_text() {
+    local flag
+    [[ $1 == *[![:space:]]* ]] || return 0
+    while IFS= read -r flag; do add_trial_flags "$flag"; done <<<"$(xargs printf '%s\n' <<<"$1")"
+}
+
+# A flag that names a missing file stays, for the JVM to refuse.
+add_trial_flags() {
+    local flag file log='^(-Xloggc:|-Xlog:[^:]*:(file=)?)"?([^:"]+)"?(.*)$'
+    for flag; do
+        case $flag in
+            @* | -XX:VMOptionsFile=*)
+                file=${flag#-XX:VMOptionsFile=} && file=${file#@}
+                [[ ! -r $file ]] || { add_trial_text "$(sed 's/^#.*//; s/[[:space:]]#.*//' "$file")"; continue; }
+                ;;
+            -javaagent:* | -agentpath:*) file=${flag#*:} && [[ -r ${file%%=*} ]] && continue ;;
+            -agentlib:jdwp* | -Xrunjdwp* | -XX:StartFlightRecording* | -Dcom.sun.management.config.file=*) continue ;;
+            -Dcom.sun.management.jmxremote.host=*) continue ;;
+            -Dcom.sun.management.jmxremote*.port=[0-9]*)
+                TRIAL_FLAGS+=(-Dcom.sun.management.jmxremote.host=127.0.0.1)
+                flag=${flag%%=*}=0
+                ;;
+            -Xlog*)
+                # The JVM would rotate the server's log. Another name in its directory shows whether that is writable.
+                if [[ $flag =~ $log && ${BASH_REMATCH[3]} != std??? && ${BASH_REMATCH[3]} != /dev/* ]] \
+                    && [[ -d $(dirname "${BASH_REMATCH[3]}") ]]; then
+                    file=$(dirname "${BASH_REMATCH[3]}")/.trial.$$.${#TRIAL_LOGS[@]}
+                    flag=${BASH_REMATCH[1]}$file${BASH_REMATCH[4]}
+                    TRIAL_LOGS+=("$file")
+                fi
+                ;;
+        esac
+        TRIAL_FLAGS+=("$flag")
+    done
 }

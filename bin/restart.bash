@@ -1,4 +1,4 @@
-# Sourced by zkServer.sh: restart --when-safe and --keep-clients. See docs/tasks/rolling-restart.md.
+# Sourced by zkServer.sh: restart, its check, --when-safe and --keep-clients. See docs/tasks/rolling-restart.md.
 # shellcheck shell=bash
 
 readonly TIMEOUT_EXIT_CODE=75
@@ -30,9 +30,9 @@ parse_restart_options() {
 }
 
 restart() {
-    # Do not stop a server that this JVM could not start again.
     find_java
     if ! $WHEN_SAFE && ! $KEEP_CLIENTS; then
+        check_restart
         stop || exit 1
         start
         return
@@ -44,16 +44,19 @@ restart() {
     if [[ -z $OLD_PID ]]; then
         echo "The server is not running, so it is started at once." >&2
     else
+        # A process that takes over the clients checks for itself.
+        $KEEP_CLIENTS || require_start
         ! $WHEN_SAFE || { request_turn && await_turn; }
         while $KEEP_CLIENTS; do
             echo -n "Handing clients over ... "
             if [[ -n $UNIT ]]; then
-                check_memory "/proc/$OLD_PID" "/proc/$OLD_PID" && hand_over_in_unit
+                check_memory "/proc/$OLD_PID" "/proc/$OLD_PID" "$(touched_heap)" && ask_unit "$REQUEST_ID"
             else
-                check_memory "/proc/$OLD_PID" /proc/$$ && hand_over_in_background
+                check_memory "/proc/$OLD_PID" /proc/$$ "$(touched_heap)" && hand_over_in_background
             fi
             report_handover && return
             [[ $RESULT != postponed ]] || check_timeout
+            [[ $RESULT != unsupported ]] || has_ended "$OLD_PID" || require_start
             # The attempt has taken a while, and another server may have failed meanwhile.
             if $WHEN_SAFE && [[ $RESULT != aborted ]] && ! has_ended "$OLD_PID"; then await_turn; fi
             [[ $RESULT == postponed ]] || break
@@ -65,6 +68,43 @@ restart() {
     else
         stop || exit 1
         start 9<&-
+    fi
+}
+
+# Ends the script if the server of the pid file runs, and could not start again.
+check_restart() {
+    find_pid_file
+    ! is_running || OLD_PID=$PID UNIT='' require_start
+}
+
+check_service() {
+    OLD_PID=$(unit_property lockstep.service MainPID) UNIT=lockstep.service require_start
+}
+
+# Ends the script unless a new process could start in place of OLD_PID.
+require_start() {
+    local RESULT DETAIL
+    if [[ -n $UNIT ]]; then
+        ask_unit check
+    elif mkdir -p "$ZOO_LOG_DIR" 2>/dev/null && [[ -w $ZOO_LOG_DIR ]]; then
+        check_start
+    else
+        RESULT=failed DETAIL="cannot write to $ZOO_LOG_DIR; set ZOO_LOG_DIR to a writable directory"
+    fi
+    [[ $RESULT != failed ]] || die 1 "Error: the server could not start again: ${DETAIL%.}. The old process $OLD_PID keeps running."
+    [[ $RESULT == passed ]] || echo "Warning: the next start was not checked: $DETAIL." >&2
+}
+
+# Sets RESULT to passed, failed or unsupported, and DETAIL to the reason.
+check_start() {
+    local output
+    if ! check_memory "/proc/$OLD_PID" /proc/$$; then
+        RESULT=unsupported DETAIL=${DETAIL%%;*}
+    elif output=$(run_trial org.lockstep.server.StartCheck 2>&1 </dev/null 9<&-); then
+        RESULT=passed DETAIL=''
+    else
+        RESULT=failed DETAIL=$(grep -vE '^[[:space:]]*(at |$)' <<<"$output" | tail -n 5)
+        DETAIL=${DETAIL//$'\n'/; }
     fi
 }
 
@@ -162,16 +202,21 @@ check_timeout() {
     ((SECONDS - REQUESTED_AT <= TIMEOUT)) || die "$TIMEOUT_EXIT_CODE" "Not restarted: no turn within $TIMEOUT s.${1:+ $1}"
 }
 
-# check_memory OLD_PROCESS_DIRECTORY PARENT_DIRECTORY: sets RESULT and DETAIL and fails, if a new process in the parent's cgroup
-# would not fit beside the old one. The kernel would kill the larger of the two, which is the one that serves.
+# Prints how many MiB of heap a new server fills at once.
+touched_heap() {
+    ! user_sets '\+AlwaysPreTouch' || users_size "$LEAST_HEAP"
+}
+
+# check_memory OLD_PROCESS_DIRECTORY PARENT_DIRECTORY [HEAP_MIB]: sets RESULT and DETAIL and fails, if a new process in the parent's
+# cgroup would not fit beside the old one. The kernel would kill the larger of the two, which is the one that serves.
 check_memory() {
-    local limit used
+    local limit used needed=$((SUCCESSOR_MIB + ${3:-0}))
     limit=$(memory_and_swap_limit_bytes "$1")
     [[ -n $limit && $(<"$1/cgroup") == "$(<"$2/cgroup")" ]] || return 0
     limit=$((limit >> 20)) used=$(awk '/^(RssAnon|VmSwap):/ { sum += $2 } END { print int(sum / 1024) }' "$1/status")
-    ((used + SUCCESSOR_MIB > limit)) || return 0
+    ((used + needed > limit)) || return 0
     RESULT=failed
-    DETAIL="the server uses $used of $limit MiB, and a second process needs $SUCCESSOR_MIB MiB or more;"
+    DETAIL="the server uses $used of $limit MiB, and a second process needs $needed MiB or more;"
     DETAIL+=" raise the memory limit, or leave out --keep-clients"
     return 1
 }
@@ -218,7 +263,8 @@ hand_over_in_background() {
 }
 
 # Only systemd can start a process in the service's cgroup and sandbox while the old one runs: as its reload command.
-hand_over_in_unit() {
+# $1 is "check" for check_start. Otherwise it is the REQUEST_ID of a handover. Sets RESULT and DETAIL.
+ask_unit() {
     local directory
     directory=$(unit_property "$UNIT" RuntimeDirectory)
     if [[ -z $directory || $(unit_property "$UNIT" ExecReload) != *' service-reload'* ]]; then
@@ -227,11 +273,11 @@ hand_over_in_unit() {
     fi
     directory=/run/${directory%% *}
     rm -f "$directory/keep-clients" "$directory/keep-clients.result"
-    (umask 022 && set -C && echo "$REQUEST_ID" >"$directory/keep-clients") || exit 1
+    (umask 022 && set -C && echo "$1" >"$directory/keep-clients") || exit 1
     systemctl --quiet reload "$UNIT"
     rm -f "$directory/keep-clients"
     if read -r RESULT DETAIL 2>/dev/null <"$directory/keep-clients.result"; then
-        [[ $RESULT != failed ]] || DETAIL="${DETAIL%.} (see journalctl -u $UNIT)"
+        [[ $RESULT != failed || $1 == check ]] || DETAIL="${DETAIL%.} (see journalctl -u $UNIT)"
     elif [[ $(unit_property "$UNIT" MainPID) == "$OLD_PID" ]]; then
         RESULT=failed DETAIL="the reload of $UNIT failed (see journalctl -u $UNIT)"
     else
@@ -240,7 +286,7 @@ hand_over_in_unit() {
     fi
 }
 
-# The unit's ExecReload. It makes the server read its configuration, unless hand_over_in_unit has left its mark.
+# The unit's ExecReload. It makes the server read its configuration, unless ask_unit has left its mark.
 service_reload() {
     local directory=${RUNTIME_DIRECTORY:-}
     directory=${directory%%:*}
@@ -252,6 +298,11 @@ service_reload() {
     fi
     read -r REQUEST_ID 2>/dev/null <"$directory/keep-clients" || REQUEST_ID=''
     rm -f "$directory/keep-clients"
+    if [[ $REQUEST_ID == check ]]; then
+        check_start
+        echo "$RESULT $DETAIL" >"$directory/keep-clients.result"
+        return
+    fi
     build_successor_command "$directory/status"
     launch_successor
     await_handover

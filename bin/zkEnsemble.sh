@@ -351,6 +351,7 @@ case $COMMAND in
     start) start ;;
     stop) stop ;;
     restart)
+        for id in $(ids); do server "$id" check-restart >&2 || exit 1; done
         stop || exit 1
         start
         ;;

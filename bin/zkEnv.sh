@@ -2,7 +2,7 @@
 # Sourced, never run: finds the installation, the configuration and the JVM, and builds what is not built. Scripts of others
 # source it as they do ZooKeeper's, and start the server by: java $ZOOMAIN $ZOOCFG
 # Environment (as in ZooKeeper): ZOOCFGDIR, ZOOCFG, ZOO_LOG_DIR, JAVA_HOME, JVMFLAGS, SERVER_JVMFLAGS, CLIENT_JVMFLAGS,
-# ZK_SERVER_HEAP, ZK_CLIENT_HEAP (MB); and LOCKSTEP_SERVER_JAR, to run another build. zookeeper-env.sh and java.env in the
+# ZK_SERVER_HEAP, ZK_CLIENT_HEAP (MB, or omit); and LOCKSTEP_SERVER_JAR, to run another build. zookeeper-env.sh and java.env in the
 # configuration directory are sourced when they exist.
 # Sets ZOOBINDIR, ZOOKEEPER_PREFIX, ZOOCFG (the whole path), ZOOMAIN and JAVA. Exports CLASSPATH, LC_ALL, and SERVER_JVMFLAGS and
 # CLIENT_JVMFLAGS with the heap size in front. Takes a leading --config DIR off the caller's arguments.
@@ -74,7 +74,9 @@ set +eu +o pipefail
 ZOO_LOG_DIR=${ZOO_LOG_DIR:-$LOCKSTEP_HOME/logs}
 ZK_SERVER_HEAP=${ZK_SERVER_HEAP:-1000}
 ZK_CLIENT_HEAP=${ZK_CLIENT_HEAP:-256}
-export SERVER_JVMFLAGS="-Xmx${ZK_SERVER_HEAP}m ${SERVER_JVMFLAGS:-}" CLIENT_JVMFLAGS="-Xmx${ZK_CLIENT_HEAP}m ${CLIENT_JVMFLAGS:-}"
+export SERVER_JVMFLAGS=${SERVER_JVMFLAGS:-} CLIENT_JVMFLAGS=${CLIENT_JVMFLAGS:-}
+[[ $ZK_SERVER_HEAP == omit ]] || SERVER_JVMFLAGS="-Xmx${ZK_SERVER_HEAP}m $SERVER_JVMFLAGS"
+[[ $ZK_CLIENT_HEAP == omit ]] || CLIENT_JVMFLAGS="-Xmx${ZK_CLIENT_HEAP}m $CLIENT_JVMFLAGS"
 
 if [[ -f $LOCKSTEP_HOME/lib/lockstep-server.jar ]]; then
     # Installed from a package: all jars lie together, the command line's own ones below them.

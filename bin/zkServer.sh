@@ -31,7 +31,7 @@ Commands:
   start             start the server in the background
   start-foreground  run the server in the foreground
   stop              stop the server
-  restart           stop, then start
+  restart           check that the server can start, then stop and start it
   reload            apply changes in zoo.cfg to the running server
   status            show the server's mode
   doctor            check the configuration, disks, ports and system limits
@@ -39,7 +39,7 @@ Commands:
   prepare           unpack the native libraries, and speed up later starts
   version           print the version
   print-cmd         print the java command that start would run
-  print-classpath   print the server's class path
+  print-classpath   print CLASSPATH= and the server's class path
 
 Options:
   --config DIR      the configuration directory (default $ZOOCFGDIR)
@@ -146,7 +146,7 @@ has_ended() {
 # Sets CMD, the server's whole command line.
 build_command() {
     local -a flags=("${OPENS[@]}" -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$ZOO_LOG_DIR" "-XX:OnOutOfMemoryError=kill -9 %p"
-        "-Dlockstep.home=$LOCKSTEP_HOME" "-Dzookeeper.log.dir=$ZOO_LOG_DIR" "-Dzookeeper.log.file=$LOG_NAME.log")
+        "-Dlockstep.home=$LOCKSTEP_HOME" "-Dzookeeper.log.dir=$ZOO_LOG_DIR" "-Dzookeeper.log.file=${ZOO_LOG_FILE:-$LOG_NAME.log}")
     # Nothing inside a container can kill its process 1. These flags exit with code 1. ExitOnOutOfMemoryError would exit with 3,
     # which stands for an unusable data directory.
     (($$ != 1)) || flags+=(-XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash "-XX:ErrorFile=$ZOO_LOG_DIR/hs_err_pid%p.log")
@@ -383,25 +383,21 @@ status() {
     run_java "${PROPERTIES[@]}" -Dlogback.configurationFile=logback-tools.xml org.lockstep.cli.local.LocalStatus "$CFG" "${ZOOPIDFILE:-}"
 }
 
-# Looks at what the server would start with, by the same JVM flags but those that open a port or watch the process.
-doctor() {
-    local word line=()
+# run_trial CLASS: runs that class in place of the server, with the server's JVM and flags. The server may be running.
+run_trial() (
     ready_server
     build_command
-    for word in "${CMD[@]}"; do
-        case $word in
-            -Dcom.sun.management.jmxremote* | -javaagent:* | -agentlib:* | -agentpath:* | -XX:SharedArchiveFile=* | -XX:AOTCache=*) ;;
-            "$ZOOMAIN") line+=(org.lockstep.server.doctor.Doctor) ;;
-            *) line+=("$word") ;;
-        esac
-    done
-    exec "${line[@]}"
-}
+    mkdir -p "$ZOO_LOG_DIR" 2>/dev/null
+    find_trial_flags "${CMD[@]:1:${#CMD[@]}-3}"
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+    trap 'rm -f "${TRIAL_LOGS[@]}"' EXIT
+    "$JAVA" "${TRIAL_FLAGS[@]}" "$1" "$CFG"
+)
 
 command=${1:-}
 [[ $command != recover ]] || exec "$LOCKSTEP_HOME/bin/lockstep" recover --config "$ZOOCFGDIR" "${@:2}"
 options=(--help --version)
-if [[ $command == restart || $command == service-reload ]]; then
+if [[ $command == restart || $command == service-* || $command == check-restart ]]; then
     # shellcheck source=restart.bash
     . "$LOCKSTEP_HOME/bin/restart.bash"
     parse_restart_options "${@:2}"
@@ -418,7 +414,7 @@ case $command in
         find_jmx
         find_config "${2:-}"
         ;;
-    service-reload) { find_jmx && find_config "${2:-}"; } 2>/dev/null ;;
+    service-reload | service-check | check-restart) { find_jmx && find_config "${2:-}"; } 2>/dev/null ;;
     prepare | print-classpath) ;;
     version | --version) print_version ;;
     -h | --help | help)
@@ -448,9 +444,12 @@ case $command in
     stop) stop ;;
     restart) restart ;;
     service-reload) service_reload ;;
+    # These two are for the package's postinst and for zkEnsemble.sh.
+    service-check) check_service ;;
+    check-restart) check_restart ;;
     reload) reload ;;
     status) status ;;
-    doctor) doctor ;;
+    doctor) run_trial org.lockstep.server.doctor.Doctor ;;
     print-cmd)
         find_java
         find_opens
@@ -463,5 +462,5 @@ case $command in
         unpack_native_libraries
         make_archives
         ;;
-    print-classpath) echo "$CLASSPATH" ;;
+    print-classpath) echo "CLASSPATH=$CLASSPATH" ;;
 esac

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Under systemd (systemd.sh): an upgrade of the package leaves the server running if its next start would use too old a Java.
+# Under systemd (systemd.sh): an upgrade of the package leaves the server running if its next start would fail.
 # /given has the package, last-release.deb, common.sh and test-classes/.
 # shellcheck source=common.sh
 . /given/common.sh
@@ -30,6 +30,25 @@ printf '[Service]\nEnvironment=%s\n' "$old_java" >$drop_in
 systemctl daemon-reload
 dpkg --install --force-confold /given/lockstep_*.deb &>/given/upgrade
 grep 'is Java 17; Lockstep needs 25' /given/upgrade
+await_writes
+((DISCONNECTIONS == 0 && $(property MainPID) == old))
+
+say the unit has a flag that Java refuses, in a file that only systemd reads
+echo SERVER_JVMFLAGS=-Djava.security.manager=allow >/run/lockstep.env
+printf '[Service]\nEnvironmentFile=/run/lockstep.env\n' >$drop_in
+dpkg --install --force-confold /given/lockstep_*.deb &>/given/upgrade
+grep 'could not start again: .*Security Manager' /given/upgrade
+grep 'was not restarted' /given/upgrade
+if zkServer.sh restart --when-safe; then fail "the restart was not refused"; fi
+
+say only root can read a key store
+: >/run/lockstep.env
+cp /etc/lockstep/zoo.cfg /given/zoo.cfg
+install -m 600 /dev/null /etc/lockstep/keys.pem
+printf '%s\n' secureClientPort=2281 ssl.clientAuth=none ssl.keyStore.location=/etc/lockstep/keys.pem >>/etc/lockstep/zoo.cfg
+dpkg --install --force-confold /given/lockstep_*.deb &>/given/upgrade
+grep -i 'could not start again: .*keys.pem.*\(denied\|readable\|permission\)' /given/upgrade || fail "$(</given/upgrade)"
+cat /given/zoo.cfg >/etc/lockstep/zoo.cfg
 await_writes
 ((DISCONNECTIONS == 0 && $(property MainPID) == old))
 

@@ -1,5 +1,6 @@
 package org.lockstep.compat.admin;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -238,6 +239,91 @@ class RestartScriptTest {
         server.run(1, "start");
         assertNotEquals(pid, server.pid());
         assertTrue(isRunning(server.pid()));
+    }
+
+    @Test
+    void aRestartStopsNothingThatCannotStartAgain() throws Exception {
+        start(1);
+        Server server = servers.get(0);
+        assertRefusesFlag(server, "-Djava.security.manager=allow", "Security Manager");
+        assertRefusesSettings(server, "emulate353TTLNodes", "emulate353TTLNodes=true");
+    }
+
+    @Tag("release")
+    @Test
+    void everyKindOfFailedStartIsFoundBeforeTheStop() throws Exception {
+        start(2);
+        Server server = servers.get(0);
+        assertRefusesFlag(server, "-Xms256m", "Initial heap size");
+        assertRefusesFlag(server, "-javaagent:" + directory.resolve("gone.jar"), "gone.jar");
+        assertRefusesFlag(server, "-Xlog:gc:file=" + directory.resolve("gone/gc.log"), "gone/gc.log");
+        assertRefusesFlag(server, "-Dcom.sun.management.jmxremote.port=" + FreePorts.next(), "jmxremote.password");
+        assertRefusesSettings(server, "featureLevel", "featureLevel=3");
+        assertRefusesSettings(server, "not in dataLogDir", "dataLogDir=" + directory.resolve("unmounted"));
+        assertRefusesSettings(server, "cannot listen", "clientPort=" + servers.get(1).port);
+        assertRefusesSettings(
+                server,
+                "gone.pem",
+                "secureClientPort=" + FreePorts.next(),
+                "ssl.clientAuth=none",
+                "ssl.keyStore.location=" + directory.resolve("gone.pem"));
+
+        server.runner.environment("ZOO_LOG_DIR", server.config().resolve("logs").toString());
+        assertRefuses(server, "set ZOO_LOG_DIR");
+        server.runner.environment("ZOO_LOG_DIR", server.home.resolve("logs").toString());
+
+        List<String> sound = Files.readAllLines(server.config());
+        Files.write(
+                server.config(),
+                sound.stream().filter(line -> !line.startsWith("server.")).toList());
+        assertRefuses(server, "Restore the server.N lines");
+        Files.write(server.config(), sound);
+        Files.writeString(server.home.resolve("data/myid"), "2\n");
+        assertRefuses(server, "votes of server 1", "--when-safe");
+    }
+
+    @Tag("release")
+    @Test
+    void theCheckTakesNoPortOrLogFromTheRunningServer() throws Exception {
+        start(1);
+        Server server = servers.get(0);
+        Path logs = Files.createDirectory(directory.resolve("gc"));
+        Path flags = Files.writeString(
+                directory.resolve("flags"),
+                "# a debugger\n-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=" + HOST + ":"
+                        + FreePorts.next());
+        server.runner
+                .environment("JMXPORT", Integer.toString(FreePorts.next()))
+                .environment("JAVA_TOOL_OPTIONS", "-Dname='a b' -Xlog:gc:file=" + logs.resolve("gc.log"))
+                .environment("SERVER_JVMFLAGS", "@" + flags + " -Xms128m -XX:+AlwaysPreTouch");
+        server.run(0, "restart");
+        String pid = server.pid();
+
+        server.run(0, "check-restart");
+        assertArrayEquals(new String[] {"gc.log"}, logs.toFile().list());
+        server.run(0, "restart");
+        assertNotEquals(pid, server.pid());
+        assertTrue(server.serves());
+    }
+
+    private static void assertRefusesFlag(Server server, String flag, String reason) throws Exception {
+        server.runner.environment("SERVER_JVMFLAGS", flag);
+        assertRefuses(server, reason);
+        server.runner.environment("SERVER_JVMFLAGS", "");
+    }
+
+    private static void assertRefusesSettings(Server server, String reason, String... lines) throws Exception {
+        List<String> sound = Files.readAllLines(server.config());
+        Files.write(server.config(), List.of(lines), StandardOpenOption.APPEND);
+        assertRefuses(server, reason);
+        Files.write(server.config(), sound);
+    }
+
+    private static void assertRefuses(Server server, String reason, String... options) throws Exception {
+        String pid = server.pid();
+        Run refused = server.run(1, "restart", options);
+        assertTrue(refused.err().contains(reason), refused::toString);
+        assertTrue(isRunning(pid) && server.serves(), refused::toString);
     }
 
     private static boolean isRunning(String pid) {

@@ -71,6 +71,36 @@ class ScriptHabitsTest {
         assertEquals(new Run(0, expected, ""), run);
     }
 
+    /** These are all that ZooKeeper 3.10.0's zkEnv.sh and zkServer.sh take into the server's command line. */
+    @Test
+    void theVariablesOfZooKeeper310ReachTheCommandLine() throws Exception {
+        write("etc/other.cfg", "dataDir=" + directory.resolve("data"));
+        Run run = shell("""
+                export ZOOCFGDIR=$PWD/etc ZOOCFG=other.cfg ZOO_LOG_DIR=/logs ZOO_LOG_FILE=own.log CLASSPATH=/own.jar
+                export ZK_SERVER_HEAP=omit ZK_CLIENT_HEAP=omit SERVER_JVMFLAGS=-XX:MaxRAMPercentage=50 JVMFLAGS=-Dboth
+                export JMXPORT=9 JMXAUTH=true JMXSSL=true JMXHOSTNAME=zk1 JMXLOCALONLY=true JMXLOG4J=false
+                export ZOO_DATADIR_AUTOCREATE_DISABLE=1 CLIENT_JVMFLAGS=-Dclient
+                "$BIN/zkServer.sh" print-cmd
+                "$BIN/zkServer.sh" print-classpath
+                JMXDISABLE=true "$BIN/zkServer.sh" print-cmd | grep -c jmxremote
+                . "$BIN/zkEnv.sh" && echo "client: $CLIENT_JVMFLAGS"
+                """);
+        Stream.of(
+                        directory + "/etc/other.cfg ",
+                        "-Dzookeeper.log.dir=/logs -Dzookeeper.log.file=own.log",
+                        "-XX:MaxRAMPercentage=50 -Dboth",
+                        "jmxremote.port=9",
+                        "jmxremote.authenticate=true",
+                        "jmxremote.ssl=true",
+                        "jmxremote.local.only=true",
+                        "-Djava.rmi.server.hostname=zk1",
+                        "-Dzookeeper.datadir.autocreate=false",
+                        "\nCLASSPATH=" + directory + "/server.jar:" + directory + "/etc:/own.jar:",
+                        "\n0\nclient: -Dclient\n")
+                .forEach(expected -> assertTrue(run.out().contains(expected), expected + " in " + run));
+        assertFalse(run.out().contains("-Xmx"), run::toString);
+    }
+
     /** A unit with Type=forking and no PIDFile needs exactly one process. The installation is new and writable. */
     @Tag("release")
     @Test

@@ -176,7 +176,7 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         }
         diskId = DirectoryFormat.read(directory);
         featureLevel = FeatureLevelMark.read(held);
-        requireLogInItsPlace();
+        requireLogInItsPlace(directory, logDirectory);
         MetaPages.requirePresent(logFile());
         Tail.requirePresent(this);
     }
@@ -326,15 +326,16 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         return !logDirectory.equals(directory);
     }
 
-    /** The log does not move because the configuration says so: that would lose it. */
-    private void requireLogInItsPlace() {
+    /** The log does not move because the configuration says so: that would lose it. Takes both {@code lockstep-3}, and only reads. */
+    public static void requireLogInItsPlace(Path directory, Path logDirectory) {
+        boolean isSeparate = !logDirectory.equals(directory);
         Path other = directory.resolve(LOG_FILE);
-        if (hasOwnLogDirectory() && Files.exists(other)) {
+        if (isSeparate && Files.exists(other)) {
             throw new DataDirectoryException(Kind.UNUSABLE, "the log is in " + directory + " and not in dataLogDir "
-                    + lock.dataLogDir() + ": remove dataLogDir, or create " + logDirectory + " and move " + LOG_FILE
+                    + logDirectory.getParent() + ": remove dataLogDir, or create " + logDirectory + " and move " + LOG_FILE
                     + " and tail.* there");
         }
-        if (!hasOwnLogDirectory() && !Files.exists(other) && Files.exists(directory.resolve(DirectoryMaker.SEPARATE_LOG_MARK))) {
+        if (!isSeparate && !Files.exists(other) && Files.exists(directory.resolve(DirectoryMaker.SEPARATE_LOG_MARK))) {
             throw new DataDirectoryException(Kind.UNUSABLE, "the log is not in " + directory + ": it was created with dataLogDir; "
                     + "set dataLogDir to the same directory again, or move " + LOG_FILE + " and tail.* to " + directory);
         }

@@ -128,17 +128,23 @@ final class HandoverChecks {
             throw HandoverException.failed("the new process may open " + limit + " files, too few for "
                     + offer.connectionCount() + " connections; raise the limit (ulimit -n)");
         }
-        checkClientPorts(config, offer.ports());
+        checkPorts(config, offer.ports());
+    }
+
+    /** @param inherited the ports of the old process */
+    static void checkPorts(ServerConfig config, List<Integer> inherited) throws HandoverException {
+        EnsembleConfig ensemble = config.ensemble();
+        checkClientPorts(config, inherited);
         if (!ensemble.standalone() && ensemble.isListed()) {
             int port = ensemble.peerBindAddress().getPort();
-            if (!offer.ports().contains(port)) {
+            if (!inherited.contains(port)) {
                 String host = ensemble.peerBindAddress().getHostString();
                 checkPort(new InetSocketAddress(host, port), List.of(), "this server's line");
             }
         }
     }
 
-    private static boolean isSameDirectory(Path one, Path other) {
+    static boolean isSameDirectory(Path one, Path other) {
         try {
             return Files.isSameFile(one, other);
         } catch (IOException missing) {

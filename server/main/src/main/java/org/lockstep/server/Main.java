@@ -71,12 +71,9 @@ public final class Main {
         // Before anybody can know that there is a server: without a handler the signal ends the process.
         Hangup.handle(() -> reload(running.join(), arguments));
         try {
-            JdkAccess.open();
-            load(() -> NativeLibraries.ifNoDirectoryIsNeeded(ClientDoor::load));
-            ServerConfig config = ServerConfig.ofArguments(arguments);
+            ServerConfig config = readConfiguration(arguments);
             config.notices().forEach(LOG::info);
             config.warnings().forEach(LOG::warn);
-            DirectoryHazards.refuseTemporary(config, System.getenv());
             DirectoryHazards.of(config).forEach(LOG::warn);
             ResourceLimits limits = ResourceLimits.ofThisProcess();
             limits.summary().ifPresent(summary -> LOG.info("Limited to {}", summary));
@@ -131,6 +128,15 @@ public final class Main {
             LOG.error("The server cannot start", e);
             return refuse(ExitCode.UNEXPECTED_ERROR, "the server cannot start: " + e);
         }
+    }
+
+    /** The first steps of a start, which {@link StartCheck} takes too. */
+    static ServerConfig readConfiguration(String[] arguments) throws ConfigException {
+        JdkAccess.open();
+        load(() -> NativeLibraries.ifNoDirectoryIsNeeded(ClientDoor::load));
+        ServerConfig config = ServerConfig.ofArguments(arguments);
+        DirectoryHazards.refuseTemporary(config, System.getenv());
+        return config;
     }
 
     /** What a first start waits for most is classes: some are loaded on another processor meanwhile. */

@@ -45,18 +45,8 @@ public final class DiskOwnership {
     void claim(Recovered found) {
         ViewRecord view = viewWithVote(found);
         OptionalInt other = view == null ? OptionalInt.empty() : otherOwner(found);
-        if (other.isPresent() && configured.standalone()) {
-            throw StartRefusedException.foreign(
-                    storage.path() + " belongs to server " + other.getAsInt() + " of an ensemble, but the"
-                            + " configuration is that of a standalone server; nothing was changed. Restore the"
-                            + " server.N lines. To serve this data without the other servers, stop them for good"
-                            + " and run zkServer.sh recover (docs/tasks/recovery.md)");
-        }
         if (other.isPresent()) {
-            throw StartRefusedException.foreign(
-                    storage.path() + " holds the identity and votes of server " + other.getAsInt()
-                            + ", but this is server " + configured.myId()
-                            + "; nothing was changed. " + advice(storage.path(), storage.logPath()));
+            throw refusal(configured, other.getAsInt(), storage.path(), storage.logPath());
         }
         try {
             if (configured.standalone() && !owner.hasJoined()) {
@@ -67,6 +57,18 @@ public final class DiskOwnership {
         } catch (IOException e) { // a server on a full disk must still start, so that znodes can be deleted
             LOG.warn("Cannot record this server's id in {}: {}", storage.path(), e.toString());
         }
+    }
+
+    /** Why this server does not start on the directories of the server {@code owner}. */
+    public static StartRefusedException refusal(EnsembleConfig configured, int owner, Path state, Path log) {
+        if (configured.standalone()) {
+            return StartRefusedException.foreign(state + " belongs to server " + owner + " of an ensemble, but the"
+                    + " configuration is that of a standalone server; nothing was changed. Restore the"
+                    + " server.N lines. To serve this data without the other servers, stop them for good"
+                    + " and run zkServer.sh recover (docs/tasks/recovery.md)");
+        }
+        return StartRefusedException.foreign(state + " holds the identity and votes of server " + owner
+                + ", but this is server " + configured.myId() + "; nothing was changed. " + advice(state, log));
     }
 
     /** What to do with another server's directories. A copy may be all that is left of the data. */
