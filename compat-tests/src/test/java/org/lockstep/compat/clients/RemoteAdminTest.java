@@ -26,7 +26,7 @@ import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.state.acl.DigestAuth;
 
-/** The admin port of a server on another host that has only a TLS client port, and no {@code admin.} settings. */
+/** The admin port of a server on another host that has no {@code admin.} settings. */
 @Tag("slow")
 @Tag("root")
 class RemoteAdminTest {
@@ -69,6 +69,29 @@ class RemoteAdminTest {
             assertEquals(1, refused.code(), refused::toString);
             assertTrue(refused.err().contains("no password was given"), refused::toString);
             ScriptRunner.Run saved = tool.environment("ZK_AUTH", SUPER).run("backup", "--server=" + http, to);
+            assertEquals(0, saved.code(), saved::toString);
+        }
+    }
+
+    /** A container's port forwarder connects from the server's own address, just like a command on its host. */
+    @Test
+    @Tag("release")
+    void aCommandOnTheServersHostGoesThroughLoopback() throws Exception {
+        Path zooCfg = Files.write(
+                directory.resolve("zoo.cfg"), List.of("dataDir=" + directory.resolve("data"), "clientPort=2181"));
+        try (NetworkLab network = new NetworkLab(1);
+                ServerProcess server = new LockstepProcess(new ServerOptions(directory)
+                        .zooCfg(zooCfg)
+                        .host(network.clientAddress(0))
+                        .commandPrefix(network.commandPrefix(0)))) {
+            server.launch();
+            Await.logged(server, "Started AdminServer");
+            ScriptRunner tool = new ScriptRunner(directory, "lockstep").commandPrefix(network.commandPrefix(0));
+            String to = "--to=" + directory.resolve("backups");
+
+            ScriptRunner.Run refused = tool.run("backup", "--server=http://" + network.clientAddress(0) + ":8080", to);
+            assertTrue(refused.err().contains("ask localhost"), refused::toString);
+            ScriptRunner.Run saved = tool.run("backup", "--server=" + network.clientAddress(0) + ":2181", to);
             assertEquals(0, saved.code(), saved::toString);
         }
     }

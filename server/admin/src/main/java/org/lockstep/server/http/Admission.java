@@ -74,7 +74,7 @@ public final class Admission {
             return new Failure(
                     403,
                     "a caller on another host needs the super user's password or a client certificate: sign in as"
-                            + " the super user, or ask on the server's own host; see docs/reference/security.md");
+                            + " the super user, or ask localhost on the server's own host; see docs/reference/security.md");
         }
         if (!origin.isEncrypted() && !admin.openToOtherHosts() && !isOwnName(config, origin.hostName())) {
             return new Failure(

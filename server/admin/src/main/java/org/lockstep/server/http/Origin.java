@@ -20,14 +20,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record Origin(InetAddress address, boolean isOwnHost, boolean isEncrypted, boolean hasCertificate, String hostName) {
     /**
-     * A proxy on this host speaks for others. An HTTP proxy says so in a header, and a service mesh's sidecar connects
-     * from a loopback address of its own, such as 127.0.0.6.
+     * A proxy on this host speaks for others. An HTTP proxy says so in a header. A service mesh's sidecar, and the port
+     * forwarder of a rootless container, connect from the host's address, or from one such as 127.0.0.6. So the host's
+     * address counts only on a port that listens on nothing else, where a local caller has no choice.
      */
     static Origin of(Channel channel, HttpHeaders headers) {
         InetAddress from = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-        InetAddress to = ((InetSocketAddress) channel.localAddress()).getAddress();
+        InetAddress bound = ((InetSocketAddress) channel.parent().localAddress()).getAddress();
         boolean isForwarded = headers.contains("Forwarded") || headers.contains("X-Forwarded-For");
-        boolean isOwnHost = !isForwarded && (from.equals(to) || from.equals(NetUtil.LOCALHOST4));
+        boolean isOwnHost =
+                !isForwarded && (from.equals(NetUtil.LOCALHOST4) || from.equals(NetUtil.LOCALHOST6) || from.equals(bound));
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         String hostName = headers.get("Host", "").replaceFirst(":\\d*$", "");
         return new Origin(from, isOwnHost, tls != null, tls != null && hasCertificate(tls), hostName);

@@ -66,7 +66,11 @@ class OtherHostsTest {
     }
 
     private static String get(int port, String from, String path, String... headers) throws IOException {
-        try (Socket socket = new Socket(OWN_HOST, port, InetAddress.getByName(from), 0)) {
+        return get(new Socket(OWN_HOST, port, InetAddress.getByName(from), 0), path, headers);
+    }
+
+    private static String get(Socket socket, String path, String... headers) throws IOException {
+        try (socket) {
             String request = "GET " + path + " HTTP/1.0\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
@@ -94,6 +98,27 @@ class OtherHostsTest {
         assertEquals(200, status(OWN_HOST, "/health/live"));
         new Socket("127.0.0.3", port).close();
         assertThrows(ConnectException.class, () -> new Socket("127.0.0.4", port).close());
+    }
+
+    @Test
+    void aForwarderThatConnectsFromTheHostsOwnAddressIsAStranger() throws Exception {
+        InetAddress host = InetAddress.getByName("127.0.0.3");
+        ensemble.with("admin.serverAddress", "0.0.0.0").start(1);
+        openAdminPort();
+
+        for (String path : PROTECTED) {
+            assertTrue(get(new Socket(host, port, host, 0), path, MADE_UP).contains(" 426 "), path);
+        }
+        assertEquals(200, status(OWN_HOST, "/page/znode?path=/"));
+    }
+
+    @Test
+    void aPortOnOneAddressAdmitsCallersFromThatAddress() throws Exception {
+        InetAddress host = InetAddress.getByName("127.0.0.3");
+        ensemble.with("admin.serverAddress", host.getHostAddress()).start(1);
+        openAdminPort();
+
+        assertTrue(get(new Socket(host, port, host, 0), "/page/znode?path=/").contains(" 200 "));
     }
 
     @Test

@@ -3,6 +3,8 @@ package org.lockstep.cli.status;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.URI;
 import java.util.Map;
 import java.util.Objects;
@@ -85,7 +87,22 @@ public final class Ports {
             throw new WrongPortException(problem + "the admin server at " + admin.address()
                     + " may be another server's; give the admin server's address");
         }
-        return url(admin);
+        return url(preferLoopback(admin, fromAdmin.token()));
+    }
+
+    /** A server knows a caller on its own host by loopback. With TLS, the certificate must fit the name. */
+    private Endpoint preferLoopback(Endpoint admin, String token) {
+        Endpoint loopback = new Endpoint("127.0.0.1", admin.port(), false);
+        InetAddress address = admin.socketAddress().getAddress();
+        if (admin.tls() || connector.tls().isRequired() || address.isLoopbackAddress()) {
+            return admin;
+        }
+        try {
+            boolean isLocal = NetworkInterface.getByInetAddress(address) != null;
+            return isLocal && namedClientPort(loopback).token().equals(token) ? loopback : admin;
+        } catch (IOException notOnLoopback) {
+            return admin;
+        }
     }
 
     private String explain(Endpoint admin, IOException e) {
