@@ -1,8 +1,10 @@
 package org.lockstep.server.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.CharConversionException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -65,8 +67,8 @@ final class ConfigFile {
     private final String name;
     private final Properties values = new Properties();
     private final Map<String, Integer> lines = new HashMap<>();
-    /** By each key as it is written: its value with quotes and trailing comment. */
-    private final Map<String, String> literals = new HashMap<>();
+    /** By each key as it is written. */
+    private final Map<String, Entry> literals = new HashMap<>();
 
     private final Map<String, String> errors = new LinkedHashMap<>();
     private final Map<String, String> respelled = new HashMap<>();
@@ -177,7 +179,7 @@ final class ConfigFile {
                                 + " give each server its own id");
             }
             lines.put(key, entry.line());
-            literals.put(entry.key(), entry.literal());
+            literals.put(entry.key(), entry);
             if (!key.equals(entry.key()) || !value.equals(entry.literal())) {
                 adjusted.add(entry.line());
             }
@@ -305,13 +307,17 @@ final class ConfigFile {
      * releases garbled it while the file was Latin-1.
      */
     private List<String> literalSpellings(String key) {
-        String literal = literals.get(key);
-        return literal == null
+        Entry entry = literals.get(key);
+        return entry == null
                 ? List.of()
                 : List.of(
-                        literal,
-                        new String(literal.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1),
-                        literal.replaceAll("\\P{ASCII}", String.valueOf(TextFiles.UNREADABLE)));
+                        entry.literal(),
+                        entry.literalAfter(ConfigFile::garbleLikeZooKeeper),
+                        entry.literalAfter(text -> text.replaceAll("\\P{ASCII}", "" + TextFiles.UNREADABLE)));
+    }
+
+    static String garbleLikeZooKeeper(String text) {
+        return new String(text.getBytes(UTF_8), ISO_8859_1);
     }
 
     private static boolean exists(String file) {

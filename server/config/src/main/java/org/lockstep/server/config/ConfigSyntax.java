@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -31,8 +32,14 @@ final class ConfigSyntax {
      *
      * @param literal the value as {@link Properties} reads it, trimmed
      * @param plain the value without quotes and trailing comment
+     * @param source the key and the value as the file has them
      */
-    record Entry(int line, String key, String literal, String plain) {}
+    record Entry(int line, String key, String literal, String plain, String source) {
+        /** The value that {@link Properties} reads if the text was garbled first, which leaves the escapes intact. */
+        String literalAfter(UnaryOperator<String> garble) {
+            return load(garble.apply(source)).values().stream().findFirst().orElse("").toString().trim();
+        }
+    }
 
     /** Decides whether a line that cannot be decoded fails the whole file, or is skipped. */
     interface BadLines {
@@ -90,7 +97,7 @@ final class ConfigSyntax {
             String literal = parsed.getProperty(key).trim();
             // In a server line, a semicolon starts the client address.
             Pattern comment = ServerLines.isServerKey(KeySpelling.canonical(strip(key))) ? HASH_COMMENT : COMMENT;
-            entries.add(new Entry(number, strip(key), literal, escaped ? literal : plain(literal, comment)));
+            entries.add(new Entry(number, strip(key), literal, escaped ? literal : plain(literal, comment), line));
         }
         return entries;
     }

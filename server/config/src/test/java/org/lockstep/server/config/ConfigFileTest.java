@@ -156,6 +156,14 @@ class ConfigFileTest {
     }
 
     @Test
+    void zooKeeperGarblesRawLettersButNotEscapes() throws Exception {
+        ConfigSyntax.Entry entry =
+                ConfigSyntax.parse("zoo.cfg", "dataDir=/ä-\\u00f6").getFirst();
+        assertEquals("/ä-ö", entry.literal());
+        assertEquals("/Ã¤-ö", entry.literalAfter(ConfigFile::garbleLikeZooKeeper));
+    }
+
+    @Test
     void warnsThatAQuotedDirectoryMayBeBelowAnotherInstallation() throws Exception {
         assertWarns(read("dataDir=\"x\""), "its data is in a directory named [\"x\"] below its installation");
         create("x/lockstep-3/log.mdb");
