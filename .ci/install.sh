@@ -29,7 +29,7 @@ install_other-platforms() { .ci/install-other-platforms; }
 install_rdma-guest() { rdma/guest/prepare.sh; }
 
 # Otherwise a test would build it within its time limit.
-install_last-release() { .ci/build-releases --last >/dev/null; }
+install_last-release() { .ci/build-releases >/dev/null; }
 
 # install_needs NEED...: the Debian packages come first, in one call of apt-get.
 install_needs() {

@@ -22,7 +22,7 @@ public record Release(String commit, Path home) {
 
     /** Builds it if it is missing. */
     public static Release latest() throws IOException, InterruptedException {
-        Process build = new ProcessBuilder("../.ci/build-releases", "--last")
+        Process build = new ProcessBuilder("../.ci/build-releases")
                 .redirectErrorStream(true)
                 .start();
         String output = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

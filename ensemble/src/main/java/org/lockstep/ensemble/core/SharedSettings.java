@@ -40,9 +40,6 @@ public record SharedSettings(
     /** The lowest level at which this build serves. Views of lower levels are only read from disks, and replaced. */
     public static final int LEVEL_OLDEST_SERVED = 7;
 
-    /** The first level at which a subtree of any size can get a quota. */
-    public static final int LEVEL_LARGE_QUOTAS = 7;
-
     /** The first level at which checkpoints and histories record the last index of each sender. */
     public static final int LEVEL_APPLIED_SLOTS = 8;
 

@@ -2,7 +2,6 @@ package org.lockstep.replica.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.lockstep.ensemble.core.SharedSettings.LEVEL_LARGE_QUOTAS;
 
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +31,7 @@ import org.lockstep.wire.Perms;
 /** A quota on a very large subtree is refused while 0.7.0 may apply the same log, and is exact afterwards. */
 @Tag("slow")
 class QuotaLevelsTest {
+    private static final int LEVEL_LARGE_QUOTAS = 7;
     private static final StateOptions ENFORCING = new StateOptions(false, true, true, 1 << 20);
     private static final List<Acl> OPEN = List.of(new Acl(Perms.ALL, new Id("world", "anyone")));
     private static final long SESSION = 0x100_0000_0000_0001L;

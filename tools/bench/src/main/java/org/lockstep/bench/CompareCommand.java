@@ -56,11 +56,6 @@ import picocli.CommandLine.Option;
 final class CompareCommand implements BenchCommand {
     private static final List<String> POLICIES = List.of("durable", "no-sync");
     private static final List<String> TURNS = List.of("1", "2", "3");
-    /** Names from earlier releases, with the benchmarks and topics that replace them. */
-    private static final Map<String, String> ALIASES = Map.of(
-            "failover-kill", Trial.SICK_KILL.word(),
-            "failover-freeze", Trial.SICK_FREEZE.word(),
-            "failover", ReportTopic.SICK_SERVER.word());
 
     private static final int MAX_SERVERS = 9;
     private static final double MAX_SECONDS = 3600;
@@ -431,11 +426,10 @@ final class CompareCommand implements BenchCommand {
     private static Set<String> choose(String option, String value, Collection<String> known) throws UsageException {
         Set<String> chosen = new LinkedHashSet<>();
         for (String word : value.split(",", -1)) {
-            String name = ALIASES.getOrDefault(word, word);
-            if (!known.contains(name)) {
+            if (!known.contains(word)) {
                 throw new UsageException(option + " " + word + ": must be one of " + String.join(", ", known));
             }
-            chosen.add(name);
+            chosen.add(word);
         }
         return chosen;
     }

@@ -43,7 +43,7 @@ class ArgumentsTest {
         "--seconds NaN", "--op --json", "@options", "--compare --report /no/such/directory", "--compare --report . --json",
         "--compare --only get --report .", "--rate 0", "--rate 10 --op connect", "--compare --sides lockstep",
         "--compare --only sick-pause", "--compare --turns 4", "--compare --only saturated --servers 3",
-        "--compare --overload-seconds 0", "--compare --only failover-kill", "--compare --only sick-pause --servers 5",
+        "--compare --overload-seconds 0", "--compare --only sick-kill", "--compare --only sick-pause --servers 5",
         "--compare --phases nap=1", "--compare --phases kill", "--compare --phases kill=-1", "--compare --lockstep-set tickTime",
         "--compare --sides local --only cloud", "--compare --sides before --only queue", "--compare --json --only locks",
         "--compare --report . --sides lockstep", "--compare --tree-znodes 1", "--compare --only one-server --servers 3",
@@ -113,11 +113,11 @@ class ArgumentsTest {
     }
 
     @Test
-    void theFailoverNamesSelectTheScenariosThatReplaceThem() throws UsageException {
+    void scenariosCanBeChosenOrSkipped() throws UsageException {
         assertEquals(Set.of("sick-kill", "sick-freeze"),
-                CommandLines.comparison(List.of("--servers", "5", "--only", "failover-kill,failover-freeze")).only());
-        assertEquals(Set.of("sick-server"), CommandLines.comparison(List.of("--report", ".", "--only", "failover")).only());
-        Set<String> rest = CommandLines.comparison(List.of("--servers", "3", "--skip", "failover-kill")).only();
+                CommandLines.comparison(List.of("--servers", "5", "--only", "sick-kill,sick-freeze")).only());
+        assertEquals(Set.of("sick-server"), CommandLines.comparison(List.of("--report", ".", "--only", "sick-server")).only());
+        Set<String> rest = CommandLines.comparison(List.of("--servers", "3", "--skip", "sick-kill")).only();
         assertTrue(rest.contains("sick-freeze") && !rest.contains("sick-kill"), rest.toString());
     }
 

@@ -19,7 +19,7 @@ class FaultScenariosTest {
         ShortComparison result = ShortComparison.run(
                 directory,
                 "--servers 3 --sides apache --turns 3 --server-heap 128 --cold-seconds 0.2"
-                        + " --only single-writer,sick-pause,sick-distant,hot-read,failover-kill");
+                        + " --only single-writer,sick-pause,sick-distant,hot-read,sick-kill");
         String table = result.output();
         assertTrue(result.candidate("single writer warm, beside two busy loops: p50") > 0, table);
         assertTrue(result.candidate("hot znode, 5 ms apart: p99 of writes") >= 15, table);

@@ -72,7 +72,7 @@ class PackagesTest {
     }
 
     private static Path packageOfLastRelease() throws Exception {
-        String release = Commands.succeed(List.of(Build.ROOT.resolve(".ci/build-releases").toString(), "--last")).strip();
+        String release = Commands.succeed(List.of(Build.ROOT.resolve(".ci/build-releases").toString())).strip();
         try (Stream<Path> files = Files.list(Path.of(release.split(" ", 2)[1], "tools/dist/target"))) {
             return files.filter(file -> file.toString().endsWith(".deb")).findFirst().orElseThrow();
         }
