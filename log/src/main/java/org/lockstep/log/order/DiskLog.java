@@ -103,7 +103,7 @@ public final class DiskLog implements AutoCloseable {
             env.close();
             boolean full = LmdbEnv.isSpaceLow(file);
             throw new DataDirectoryException(full ? Kind.DISK_FULL : Kind.UNUSABLE,
-                    "cannot open " + file + ": " + (full ? LmdbEnv.fullDisk(file) : e.getMessage()), e);
+                    "cannot open " + file + ": " + (full ? LmdbEnv.fullDisk(file, e) : e.getMessage()), e);
         } catch (RuntimeException e) {
             env.close();
             throw e;

@@ -15,8 +15,8 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DirectoryFormat;
-import org.lockstep.files.DiskSpace;
 import org.lockstep.files.FeatureLevelMark;
+import org.lockstep.files.Shortage;
 
 /** A data directory on a {@link VolatileDisk}, on which one process after another recovers, works and crashes. */
 final class StorageMachine {
@@ -150,7 +150,7 @@ final class StorageMachine {
     private void requireExcused(RuntimeException failure) {
         boolean isBroken = failure instanceof Violation || failure instanceof DataDirectoryException e && e.isDamage();
         boolean hadError = disk.ranFull() || disk.hasFailedFsync();
-        if (failure != null && (isBroken || !hadError && !DiskSpace.isExhaustedBy(rootOf(failure)))) {
+        if (failure != null && (isBroken || !hadError && !Shortage.isCauseOf(rootOf(failure)))) {
             throw failure;
         }
     }

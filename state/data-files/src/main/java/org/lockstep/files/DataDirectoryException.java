@@ -39,8 +39,8 @@ public final class DataDirectoryException extends RuntimeException {
 
     /** For when {@code doing} has failed in {@code directory}, which the setting {@code key} names. */
     public static DataDirectoryException unusable(String key, Path directory, String doing, IOException e) {
-        if (LmdbEnv.isSpaceLow(directory)) {
-            return new DataDirectoryException(Kind.DISK_FULL, doing + ": " + LmdbEnv.fullDisk(directory), e);
+        if (LmdbEnv.isSpaceLow(directory) || Shortage.isCauseOf(e)) {
+            return new DataDirectoryException(Kind.DISK_FULL, doing + ": " + LmdbEnv.fullDisk(directory, e), e);
         }
         if (e instanceof NoSuchFileException deleted && deleted.getReason() != null) { // the JDK gives no reason
             return new DataDirectoryException(Kind.UNUSABLE, doing + ": " + reason(e)

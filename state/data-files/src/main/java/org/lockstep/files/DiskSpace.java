@@ -51,12 +51,6 @@ public record DiskSpace(long stateBytes, long logBytes, long reserveBytes, Usage
         this(stateBytes, logBytes, 0, Usage.NONE, false);
     }
 
-    /** Whether {@code failure} comes from a full disk. */
-    public static boolean isExhaustedBy(Throwable failure) {
-        return String.valueOf(failure.getMessage())
-                .matches(".*(ENOSPC|No space left|quota exceeded|not enough space).*");
-    }
-
     /** The next measurement. A low disk must regain more than the reserve, or each delete would admit a write. */
     public DiskSpace next(long stateBytes, long logBytes, long reserveBytes, Usage usage) {
         DiskSpace next = new DiskSpace(stateBytes, logBytes, reserveBytes, usage, isLow);

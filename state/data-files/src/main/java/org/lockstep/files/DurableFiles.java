@@ -22,10 +22,7 @@ public final class DurableFiles {
         Path draft = file.resolveSibling(file.getFileName() + ".new");
         try (FileChannel channel = GuardedFiles.open(draft, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(content);
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
+            GuardedFiles.write(draft, channel, ByteBuffer.wrap(content));
             channel.force(true);
         }
         GuardedFiles.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

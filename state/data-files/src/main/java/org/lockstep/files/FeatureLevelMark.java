@@ -56,11 +56,22 @@ public final class FeatureLevelMark {
 
     /** Marks {@code dataDir} durably, unless it has this level or a higher one already. */
     public static void write(Path dataDir, int level) throws IOException {
-        if (level > read(dataDir)) {
+        int marked = read(dataDir);
+        if (level <= marked) {
+            return;
+        }
+        try {
             DurableFiles.write(
                     markOf(dataDir, level),
                     "The data in " + DirectoryFormat.NAME + " has format " + formatOf(level) + " (feature level "
                             + level + "). This file keeps older releases from opening it. Do not remove it.\n");
+        } catch (NoSpaceException e) {
+            if (marked == UNMARKED) {
+                throw e;
+            }
+            // Only the name counts, and a link takes no inode. All servers raise their level at the same moment.
+            GuardedFiles.createLink(markOf(dataDir, level), markOf(dataDir, marked));
+            DurableFiles.syncDirectory(dataDir);
         }
     }
 

@@ -1,6 +1,7 @@
 package org.lockstep.files;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.CopyOption;
 import java.nio.file.Files;
@@ -78,7 +79,22 @@ public final class GuardedFiles {
 
     /** Opens {@code file} for writing, and may create it. */
     public static FileChannel open(Path file, OpenOption... options) throws IOException {
-        return open(file, () -> OwnerOnly.open(file, options), FileChannel::close);
+        try {
+            return open(file, () -> OwnerOnly.open(file, options), FileChannel::close);
+        } catch (IOException e) {
+            throw NoSpaceException.classify(file, e, false);
+        }
+    }
+
+    /** Writes all of {@code bytes} to a new file. Like {@link #open}, it may throw a {@link NoSpaceException}. */
+    public static void write(Path file, FileChannel channel, ByteBuffer bytes) throws IOException {
+        try {
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+        } catch (IOException e) {
+            throw NoSpaceException.classify(file, e, true);
+        }
     }
 
     /** Undoes an {@link Operation} that has opened a file. */

@@ -33,6 +33,10 @@ public final class LibC {
     public static final int O_RDWR = 2;
     private static final int MADV_RANDOM = 1;
     private static final long SIOCOUTQ = 0x5411;
+    private static final int STATVFS_BYTES = 112;
+    private static final int F_FILES_OFFSET = 40;
+    private static final int F_FAVAIL_OFFSET = 56;
+    private static final int MAX_ERROR_TEXT_BYTES = 1024;
 
     private static final Function OPEN = new Function("open", 2, ADDRESS, JAVA_INT);
     private static final Function CLOSE = new Function("close", JAVA_INT);
@@ -41,14 +45,45 @@ public final class LibC {
     private static final Function MADVISE = new Function("madvise", ADDRESS, JAVA_LONG, JAVA_INT);
     private static final Function MALLOC_TRIM = new Function("malloc_trim", JAVA_LONG);
     private static final Function NICE = new Function("nice", JAVA_INT);
+    private static final Function STATVFS = new Function("statvfs", ADDRESS, ADDRESS);
+    /** Unlike glibc's {@code strerror_r}, this is the standard one, which returns an {@code int}. musl has it too. */
+    private static final Function STRERROR = new Function("__xpg_strerror_r", JAVA_INT, ADDRESS, JAVA_LONG);
 
     private LibC() {}
 
     /** Opens an existing file, and returns its descriptor. */
     public static int open(Path file, int flags) throws IOException {
-        byte[] name = file.toString().getBytes(Charset.forName(System.getProperty("native.encoding")));
         try (Arena arena = Arena.ofConfined()) {
-            return OPEN.call(arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(name, name.length + 1)), flags);
+            return OPEN.call(nameOf(file, arena), flags);
+        }
+    }
+
+    private static MemorySegment nameOf(Path file, Arena arena) {
+        byte[] name = file.toString().getBytes(nativeCharset());
+        return arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(name, name.length + 1));
+    }
+
+    private static Charset nativeCharset() {
+        return Charset.forName(System.getProperty("native.encoding"));
+    }
+
+    /** Returns {@link Long#MAX_VALUE} for a file system that counts no inodes, such as btrfs. */
+    static long freeInodes(Path file) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment stat = arena.allocate(STATVFS_BYTES, Long.BYTES);
+            STATVFS.call(nameOf(file, arena), stat);
+            return stat.get(JAVA_LONG, F_FILES_OFFSET) == 0 ? Long.MAX_VALUE : stat.get(JAVA_LONG, F_FAVAIL_OFFSET);
+        }
+    }
+
+    /** The text of an error in the language of the locale, or else its number. */
+    static String errorText(int errno) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment text = arena.allocate(MAX_ERROR_TEXT_BYTES);
+            STRERROR.call(errno, text, text.byteSize());
+            return new String(text.toArray(JAVA_BYTE), nativeCharset()).trim();
+        } catch (IOException | IllegalArgumentException e) {
+            return "errno " + errno;
         }
     }
 

@@ -6,6 +6,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
@@ -105,7 +106,7 @@ public final class LmdbEnv implements AutoCloseable {
 
     private static DataDirectoryException unusable(Path file, LmdbException e) {
         if (isSpaceLow(file)) {
-            return new DataDirectoryException(Kind.DISK_FULL, "cannot open " + file + ": " + fullDisk(file), e);
+            return new DataDirectoryException(Kind.DISK_FULL, "cannot open " + file + ": " + fullDisk(file, e), e);
         }
         String why = RequiredFacilities.findMissing(file.toAbsolutePath().getParent()).orElse(e.getMessage());
         return new DataDirectoryException(Kind.UNUSABLE, "cannot open " + file + ": " + why, e);
@@ -234,8 +235,8 @@ public final class LmdbEnv implements AutoCloseable {
                     + "start this server again. Without its files, it needs the other servers of its ensemble or a backup "
                     + "(docs/tasks/troubleshooting.md#files-were-deleted)", cause);
         }
-        if (isSpaceLow(file) || DiskSpace.isExhaustedBy(cause)) {
-            return new LogFailedException("cannot " + doing + " " + file + ": " + fullDisk(file), cause);
+        if (isSpaceLow(file) || Shortage.isCauseOf(cause)) {
+            return new LogFailedException("cannot " + doing + " " + file + ": " + fullDisk(file, cause), cause);
         }
         return new LogFailedException("cannot " + doing + " " + file + ": " + cause.getMessage()
                 + "; check the disk and the kernel log, then start this server again", cause);
@@ -251,7 +252,7 @@ public final class LmdbEnv implements AutoCloseable {
         return FreeBytes.at(file) < LOW_SPACE_BYTES && Files.isWritable(FreeBytes.nearestExisting(file));
     }
 
-    public static String fullDisk(Path file) {
+    public static String fullDisk(Path file, Throwable failure) {
         String where = "its file system";
         try {
             FileStore store = Files.getFileStore(FreeBytes.nearestExisting(file));
@@ -259,9 +260,8 @@ public final class LmdbEnv implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("Cannot determine the file system of {}", file, e);
         }
-        // The reported free space ignores such a quota.
-        String quota = isSpaceLow(file) ? "" : ", or within the disk quota of this server's user or group";
-        return "no space left on " + where + quota + "; free up space there and start this server again, nothing was overwritten";
+        Shortage lacking = Objects.requireNonNullElse(Shortage.of(file, failure), Shortage.BYTES);
+        return "no " + lacking + " left on " + where + "; free up space there and start this server again, nothing was overwritten";
     }
 
     @Override

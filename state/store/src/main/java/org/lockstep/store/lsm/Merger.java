@@ -13,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.files.DiskSpace;
 import org.lockstep.files.IoBudget;
+import org.lockstep.files.Shortage;
 import org.lockstep.store.common.NodeRecords;
 import org.lockstep.store.table.Lookup;
 import org.lockstep.store.table.Pacing;
@@ -118,7 +119,7 @@ final class Merger implements AutoCloseable {
         try {
             return tryStep();
         } catch (IOException e) {
-            if (!DiskSpace.isExhaustedBy(e)) {
+            if (!Shortage.isCauseOf(e)) {
                 throw e;
             }
             giveUp(0);

@@ -8,10 +8,10 @@ import org.lockstep.files.Damage;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataDirectoryException.Kind;
 import org.lockstep.files.DataFiles;
-import org.lockstep.files.DiskSpace;
 import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.LmdbEnv;
+import org.lockstep.files.Shortage;
 import org.lockstep.state.tables.ContentCheck;
 import org.lockstep.store.lsm.TableFiles;
 import org.lockstep.store.lsm.TableLimits;
@@ -103,11 +103,11 @@ public final class Conversion {
             target.markFeatureLevel(FeatureLevelMark.TABLES);
             tables.publish();
         } catch (LogFailedException e) {
-            if (e.getCause() == null || !DiskSpace.isExhaustedBy(e.getCause())) {
+            if (e.getCause() == null || !Shortage.isCauseOf(e.getCause())) {
                 throw e;
             }
             String need = "converting " + old.file() + " to the current format needs about " + old.megabytes() + " MB";
-            throw new DataDirectoryException(Kind.DISK_FULL, need + ": " + LmdbEnv.fullDisk(target.path()), e);
+            throw new DataDirectoryException(Kind.DISK_FULL, need + ": " + LmdbEnv.fullDisk(target.path(), e.getCause()), e);
         }
     }
 
