@@ -33,7 +33,7 @@ restart() {
     find_java
     if ! $WHEN_SAFE && ! $KEEP_CLIENTS; then
         check_restart
-        stop || exit 1
+        stop restart || exit 1
         start
         return
     fi
@@ -63,12 +63,18 @@ restart() {
         done
     fi
     if [[ -n $UNIT ]]; then
+        [[ -z $OLD_PID ]] || mark_restart "$DATA_DIR" "$OLD_PID"
         systemctl restart "$UNIT" || exit 1
         echo "Restarting $UNIT ... STARTED"
     else
-        stop || exit 1
+        stop restart || exit 1
         start 9<&-
     fi
+}
+
+# mark_restart DATA_DIR PID: tells that server that a start follows its stop. See RestartMark.java.
+mark_restart() {
+    [[ -z $1 ]] || (rm -f "$1/restart.stopping" && umask 022 && set -C && echo "$2" >"$1/restart.stopping") 2>/dev/null
 }
 
 # Ends the script if the server of the pid file runs, and could not start again.

@@ -9,7 +9,7 @@
 run_snapshot_tool() {
     local class=org.apache.zookeeper.server.$1 flags usage="Usage: ${0##*/} $2
 
-A Lockstep server keeps no snapshots. To get one, run 'lockstep backup', or 'lockstep export' for a stopped server."
+A server keeps its snapshots in version-2, below its dataDir. 'lockstep backup' downloads one."
     shift 2
     case ${1:-} in
         '') die 1 "$usage" ;;

@@ -4,4 +4,4 @@
 self=${BASH_SOURCE[0]}
 while [[ -L $self ]]; do link=$(readlink "$self") && [[ $link == /* ]] && self=$link || self=$(dirname "$self")/$link; done
 [[ ${1:-} != --version ]] || exec "$(dirname "$self")/zkServer.sh" version
-echo "Nothing to clean up: Lockstep keeps no snapshots, and the server deletes old log entries itself."
+echo "Nothing to clean up: the server deletes its old snapshots and log entries itself."

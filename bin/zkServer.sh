@@ -15,6 +15,7 @@ while [[ -L $self ]]; do link=$(readlink "$self") && [[ $link == /* ]] && self=$
 
 readonly START_TENTHS=300
 readonly STOP_TENTHS=300
+readonly SNAPSHOT_TENTHS=6000
 readonly RELOAD_TENTHS=600
 readonly TRAINING_SECONDS=8
 readonly LOG_NAME=zookeeper-${USER:-}-server-$HOSTNAME
@@ -319,8 +320,9 @@ start() {
     [[ -z $note ]] || echo "$note" >&2
 }
 
+# stop [restart]: before a restart, the server writes no snapshot.
 stop() {
-    local tenth PID=''
+    local tenth limit=$STOP_TENTHS data PID=''
     find_pid_file
     echo -n "Stopping zookeeper ... "
     if [[ ! -f $PID_FILE ]]; then
@@ -338,16 +340,21 @@ stop() {
         fi
         return 0
     fi
+    data=${DATA_DIR:-$(cfg_directory dataDir "$CFG" 2>/dev/null)}
+    [[ -z ${1:-} ]] || mark_restart "$data" "$PID"
     kill "$PID" || die 1 "Error: cannot stop process $PID; run this as the user who started it."
-    for ((tenth = 0; tenth < STOP_TENTHS; tenth++)); do
+    for ((tenth = 0; tenth < limit; tenth++)); do
         if has_ended; then
-            rm -f "$PID_FILE"
+            rm -f "$PID_FILE" ${data:+"$data/restart.stopping"}
             echo STOPPED
             return 0
         fi
+        if [[ -e $data/next-snapshot.tmp || -e $data/version-2/next-snapshot.tmp ]]; then
+            limit=$((STOP_TENTHS + SNAPSHOT_TENTHS))
+        fi
         sleep 0.1
     done
-    echo "process $PID is still running after $((STOP_TENTHS / 10)) s"
+    echo "process $PID is still running after $((limit / 10)) s"
     return 1
 }
 

@@ -209,6 +209,13 @@ groups:
           summary: "{{ $labels.instance }} has not restored its deleted data files"
           description: "Only the running process still has their content. Do not restart it, and read its log."
           runbook: docs/tasks/troubleshooting.md#files-were-deleted
+      - alert: SnapshotBehind
+        expr: lockstep_snapshot_overdue_seconds > 600
+        labels: {severity: warning}
+        annotations:
+          summary: "The snapshot of {{ $labels.instance }} is behind"
+          description: "Archives of its version-2 lack the latest writes. Its log has the cause, such as a lack of disk space."
+          runbook: docs/tasks/troubleshooting.md#the-snapshot-is-behind
       - alert: WritesNotFlushed
         expr: unsafe_fsync_policy > 0
         labels: {severity: info}

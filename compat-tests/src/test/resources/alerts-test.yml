@@ -431,6 +431,20 @@ tests:
               summary: "a has not restored its deleted data files"
               description: "Only the running process still has their content. Do not restart it, and read its log."
               runbook: docs/tasks/troubleshooting.md#files-were-deleted
+  - name: a snapshot cannot be written
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_snapshot_overdue_seconds{job="zk", instance="a"}', values: 0+60x20}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: SnapshotBehind, exp_alerts: []}
+      - eval_time: 11m
+        alertname: SnapshotBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, instance: a}
+            exp_annotations:
+              summary: "The snapshot of a is behind"
+              description: "Archives of its version-2 lack the latest writes. Its log has the cause, such as a lack of disk space."
+              runbook: docs/tasks/troubleshooting.md#the-snapshot-is-behind
   - name: the fsync policy becomes unsafe
     interval: 1m
     input_series:

@@ -23,6 +23,7 @@ final class Node {
     Node(Path directory, int clientPort, Properties settings) {
         this.directory = directory;
         this.settings.setProperty("fsyncPolicy", "no-sync");
+        this.settings.setProperty("snapshotIntervalMillis", "0");
         this.settings.setProperty("maxClientCnxns", "0");
         this.settings.setProperty("4lw.commands.whitelist", "*");
         this.settings.setProperty("admin.enableServer", "false");

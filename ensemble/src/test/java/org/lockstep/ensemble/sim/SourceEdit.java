@@ -49,6 +49,7 @@ public record SourceEdit(Path file, String original, String replacement) {
             case "files" -> "state/data-files";
             case "frontend", "replica", "node" -> "server/" + topPackage;
             case "server" -> "server/main";
+            case "zkfiles" -> "server/import-export/zookeeper-files";
             default -> topPackage;
         };
         return Path.of("..", module, "src/main/java/org/lockstep", topPackage);

@@ -35,6 +35,7 @@ import org.lockstep.server.handover.HandoverSink;
 import org.lockstep.server.handover.Inheritance;
 import org.lockstep.server.storage.DiskRoom;
 import org.lockstep.server.storage.LmdbStorage;
+import org.lockstep.server.storage.SnapshotKeeper;
 import org.lockstep.state.tables.MigrationStatus;
 import org.lockstep.wire.door.ClientConnection;
 import org.lockstep.wire.door.DetachedListener;
@@ -62,6 +63,7 @@ final class ClientService {
             MainThread main,
             Backend backend,
             LmdbStorage storage,
+            SnapshotKeeper snapshots,
             Credentials credentials,
             PeerPort peers) {
         this.host = host;
@@ -86,7 +88,8 @@ final class ClientService {
                 peers,
                 host.metrics(),
                 host::ports,
-                host::adminPort);
+                host::adminPort,
+                snapshots);
         viewMetrics = new ViewMetrics(
                 host.metrics(), config.ensemble().standalone(), System::nanoTime, replica.status()::role);
         main.spinWhile(() -> frontend.hasSoleClient() || replica.status().hasLoneRequests());

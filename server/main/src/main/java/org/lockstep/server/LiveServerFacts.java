@@ -60,11 +60,14 @@ final class LiveServerFacts implements ServerFacts {
     private final MetricRegistry metrics;
     private final Supplier<ClientPorts> ports;
     private final IntSupplier adminPort;
+    private final BackupSource.SnapshotFiles snapshots;
     private final boolean replacesQuarantinedDisk;
     private final long startedNanos = System.nanoTime();
 
     LiveServerFacts(Supplier<ServerConfig> config, DataDirectory directory, DiskRoom room, StateStore storedState,
-            Backend backend, Frontend desk, PeerPort peers, MetricRegistry metrics, Supplier<ClientPorts> ports, IntSupplier adminPort) {
+            Backend backend, Frontend desk, PeerPort peers, MetricRegistry metrics, Supplier<ClientPorts> ports, IntSupplier adminPort,
+            BackupSource.SnapshotFiles snapshots) {
+        this.snapshots = snapshots;
         this.config = config;
         this.directory = directory;
         this.room = room;
@@ -350,7 +353,7 @@ final class LiveServerFacts implements ServerFacts {
 
     @Override
     public BackupSource backupSource() {
-        return new BackupSource(storedState, replica, () -> ports.get().door().connectLocally());
+        return new BackupSource(storedState, replica, () -> ports.get().door().connectLocally(), snapshots);
     }
 
     @Override

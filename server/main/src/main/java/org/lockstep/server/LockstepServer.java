@@ -313,7 +313,7 @@ public final class LockstepServer implements AutoCloseable {
     /** As {@link #close}, but the listeners and the plain connections go to {@code sink}. */
     synchronized void handOver(HandoverSink sink) {
         host.setHandoverSink(sink);
-        close();
+        closeForRestart();
     }
 
     /** Takes the connections of an earlier process. */
@@ -324,6 +324,12 @@ public final class LockstepServer implements AutoCloseable {
     /** Leaves the view, answers the requests in flight, puts everything on disk and releases the data directory. Sessions stay. */
     @Override
     public void close() {
+        host.setStoppingForGood();
+        closeForRestart();
+    }
+
+    /** As {@link #close}, but without a snapshot in {@code version-2}. */
+    void closeForRestart() {
         isStopRequested = true;
         host.custody().stopWaiting();
         closeNow();

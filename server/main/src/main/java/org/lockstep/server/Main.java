@@ -29,6 +29,7 @@ import org.lockstep.server.process.QueuedLogging;
 import org.lockstep.server.process.ResourceLimits;
 import org.lockstep.server.process.ServiceManager;
 import org.lockstep.server.process.ShutdownHook;
+import org.lockstep.server.restart.RestartMark;
 import org.lockstep.server.storage.DirectoryHazards;
 import org.lockstep.wire.door.ClientDoor;
 import org.slf4j.Logger;
@@ -109,7 +110,7 @@ public final class Main {
             });
             ServiceManager.ready((config.ensemble().standalone() ? "serves" : "listens for") + " ZooKeeper clients on "
                     + server.clientAddress());
-            hook.started(() -> stop(server, predecessor, stopped));
+            hook.started(() -> stop(server, config.dataDir(), predecessor, stopped));
             stopped.await();
             return ExitCode.OK;
         } catch (ConfigException e) {
@@ -223,13 +224,17 @@ public final class Main {
         };
     }
 
-    private static void stop(LockstepServer server, Predecessor predecessor, CountDownLatch stopped) {
+    private static void stop(LockstepServer server, Path dataDir, Predecessor predecessor, CountDownLatch stopped) {
         while (!predecessor.tryStop()) {
             LockSupport.park(); // a handover has begun, and will end the process
         }
         Events.info(LOG, EventTag.PROCESS, "Stopping");
         ServiceManager.stopping();
-        server.close();
+        if (RestartMark.take(dataDir)) {
+            server.closeForRestart();
+        } else {
+            server.close();
+        }
         stopped.countDown();
     }
 }

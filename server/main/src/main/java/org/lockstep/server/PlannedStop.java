@@ -3,6 +3,7 @@ package org.lockstep.server;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
 final class PlannedStop {
     private static final Logger LOG = LoggerFactory.getLogger(PlannedStop.class);
     private static final int DRAIN_MILLIS = 3_000;
+    private static final int CATCH_UP_MILLIS = 500;
     /** Both steps have their own timers, but those need an event loop that still runs. */
     private static final int WAIT_MILLIS = 8_000;
 
@@ -46,6 +48,13 @@ final class PlannedStop {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Applies what other servers have acknowledged so far. If they are stopping too, their last messages arrive. */
+    static void catchUp(Executor loop, Replica replica) {
+        CompletableFuture<Boolean> applied = new CompletableFuture<>();
+        loop.execute(() -> replica.submitMarker(() -> applied.complete(true)));
+        applied.completeOnTimeout(false, CATCH_UP_MILLIS, TimeUnit.MILLISECONDS).join();
     }
 
     /** As {@link #run}, but gives the listeners, and the connections that can move, to {@code sink}. */

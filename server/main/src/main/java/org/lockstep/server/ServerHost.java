@@ -58,6 +58,7 @@ final class ServerHost implements Host, AutoCloseable {
     private volatile Supplier<List<CertificateExpiry>> httpCertificates = List::of;
     private @Nullable HandoverSink handoverSink;
     private volatile JoinWarmUp.Rehearsal joinRehearsal = JoinWarmUp.Rehearsal.NONE;
+    private volatile boolean isStoppingForGood;
     private boolean closed;
 
     /** @param lifecycleLock held while the node starts, reopens or closes, and while the configuration is reloaded */
@@ -126,6 +127,15 @@ final class ServerHost implements Host, AutoCloseable {
     @Nullable
     HandoverSink handoverSink() {
         return handoverSink;
+    }
+
+    /** Whether the server is stopping, and no restart follows. ZooKeeper may be the next to start on its data. */
+    boolean isStoppingForGood() {
+        return isStoppingForGood;
+    }
+
+    void setStoppingForGood() {
+        isStoppingForGood = true;
     }
 
     void setHandoverSink(HandoverSink sink) {

@@ -24,6 +24,7 @@ import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.replica.settings.ReplicaOptions;
 import org.lockstep.replica.view.ViewListener;
+import org.lockstep.server.admin.BackupSource;
 import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleConfig;
@@ -35,8 +36,10 @@ import org.lockstep.server.storage.LmdbStorage;
 import org.lockstep.server.storage.LmdbStoredState;
 import org.lockstep.server.storage.OwnerFiles;
 import org.lockstep.server.storage.ScrubbedStateFile;
+import org.lockstep.server.storage.SnapshotKeeper;
 import org.lockstep.server.takeover.LeftoverZooKeeperFiles;
 import org.lockstep.server.takeover.ZooKeeperTakeover;
+import org.lockstep.state.machine.StateMachine;
 
 /** One opening of a node on real threads, files and sockets. */
 @NullMarked
@@ -56,6 +59,8 @@ final class ServerPlatform implements Platform {
     private volatile @Nullable PeerPort peerPort;
     private volatile @Nullable ClientService clients;
     private volatile @Nullable SettingsWatch settings;
+    private volatile @Nullable SnapshotKeeper snapshots;
+    private Runnable afterStateClosed = () -> {};
     private boolean serving;
     private volatile boolean closing;
 
@@ -96,6 +101,10 @@ final class ServerPlatform implements Platform {
 
     private LmdbStorage storage() {
         return Objects.requireNonNull(storage);
+    }
+
+    private SnapshotKeeper snapshots() {
+        return Objects.requireNonNull(snapshots);
     }
 
     boolean isDiskLow() {
@@ -168,6 +177,8 @@ final class ServerPlatform implements Platform {
     public Storage openStorage(boolean hasPeers) {
         LmdbStorage opened = new LmdbStorage(host::config, host.custody(), hasPeers, metrics(), closer);
         storage = opened;
+        snapshots = new SnapshotKeeper(config, opened, metrics());
+        closer.add(() -> afterStateClosed.run()); // by then the peers have seen this server go
         return opened;
     }
 
@@ -203,7 +214,7 @@ final class ServerPlatform implements Platform {
             main.loop().execute(() -> replica.fail("the state cannot be read", cause));
         });
         PeerPort peers = Objects.requireNonNull(peerPort);
-        clients = main.call(() -> new ClientService(host, main, backend, storage(), credentials, peers));
+        clients = main.call(() -> new ClientService(host, main, backend, storage(), snapshots(), credentials, peers));
         settings = new SettingsWatch(
                 host::config, replica, host.startNanos(), storage().directory()::markFeatureLevel);
         return clients().viewListener();
@@ -227,13 +238,14 @@ final class ServerPlatform implements Platform {
         serving = true;
         if (isFirstOpening) {
             DirectoryModes.restrict(config);
-            new LeftoverZooKeeperFiles(config).rememberAndWarn();
+            new LeftoverZooKeeperFiles(config).remember();
         }
         Consumer<Throwable> fail =
                 cause -> main.loop().execute(() -> service.replica().fail("the data was replaced", cause));
         host.custody()
                 .setFileWatch(closer.add(new FileWatch(
                         storage().directory(), state.store(), myIdFile, deletions, reopen, fail, metrics())));
+        closer.add(snapshots()).start(this::ask);
     }
 
     /** Null if the next start does not need the file. The image's entrypoint writes it from ZOO_MY_ID. */
@@ -258,8 +270,25 @@ final class ServerPlatform implements Platform {
     @Override
     public void beforeClose(boolean planned) {
         closing = true;
-        if (planned && serving) {
+        if (planned && serving && host.isStoppingForGood() && config.snapshotIntervalMillis() > 0) {
+            drainForSnapshot();
+        } else if (planned && serving) {
             clients().drain();
         }
+    }
+
+    private void drainForSnapshot() {
+        boolean wasCurrent = Boolean.TRUE.equals(clients().ask(BackupSource::isCurrent));
+        clients().drain();
+        if (wasCurrent && host.config().ensemble().size() > 1) {
+            PlannedStop.catchUp(main.loop(), clients().replica());
+        }
+        StateMachine state = clients().replica().state();
+        afterStateClosed = () -> {
+            long zxid = main.call(() -> state.isFollower() ? 0 : state.lastZxid());
+            if (zxid > 0) {
+                snapshots().writeAtStop(zxid, wasCurrent);
+            }
+        };
     }
 }

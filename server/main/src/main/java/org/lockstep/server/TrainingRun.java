@@ -81,6 +81,7 @@ public final class TrainingRun {
                 List.of(
                         "dataDir=" + directory.resolve("data").toAbsolutePath(),
                         "diskReserveBytes=1m",
+                        "snapshotIntervalMillis=0",
                         "clientPort=" + clientPort,
                         "clientPortAddress=" + HOST.getHostAddress(),
                         "admin.serverPort=" + adminPort,

@@ -296,7 +296,8 @@ public final class Replica {
         digests.onSlotApplied(slot, timeMillis);
     }
 
-    private void submitMarker(Runnable then) {
+    /** Runs {@code then} once this server has applied all that is ordered by now; never, if it is cut off. */
+    public void submitMarker(Runnable then) {
         requests.submitMarker(then);
     }
 

@@ -17,8 +17,12 @@ import org.objectweb.asm.Opcodes;
  * FileCalls}. The product therefore needs no hooks, and a file operation that is added later is a crash point too.
  */
 final class InstrumentedStorage extends ClassLoader {
-    private static final List<String> MODULES =
-            List.of("org.lockstep.directory.", "org.lockstep.log.", "org.lockstep.store.", "org.lockstep.files.");
+    private static final List<String> MODULES = List.of(
+            "org.lockstep.directory.",
+            "org.lockstep.log.",
+            "org.lockstep.store.",
+            "org.lockstep.files.",
+            "org.lockstep.zkfiles.");
     private static final String TEST = "org.lockstep.log.sim.";
     private static final String CALLS = "org/lockstep/log/sim/FileCalls";
     private static final String CHANNEL = "java/nio/channels/FileChannel";

@@ -142,6 +142,10 @@ final class StorageMachine {
         Files.createFile(dataDir.resolve(DirectoryFormat.NAME).resolve(name));
     }
 
+    ExpectedSnapshots newSnapshots() {
+        return new ExpectedSnapshots(dataDir);
+    }
+
     long recoveries() {
         return recoveries;
     }

@@ -144,6 +144,7 @@ final class TrialServer extends ServerProcess {
         config.setProperty("dataDir", dataDir.toString());
         config.setProperty("clientPort", "0");
         config.setProperty("clientPortAddress", HOST);
+        config.setProperty("snapshotIntervalMillis", "0");
         config.setProperty("initLimit", "10");
         config.setProperty("syncLimit", "5");
         config.setProperty("4lw.commands.whitelist", "*");

@@ -76,6 +76,8 @@ public final class Figures {
             Figure.metric("storage.files.deleted", Kind.GAUGE, "files",
                     "Files of this server that were found deleted; 0 again an hour after the last"),
             Figure.metric(MissingFiles.GAUGE, Kind.GAUGE, "files", "Deleted files that this server has not restored yet"),
+            Figure.metric(LateSnapshot.GAUGE, Kind.GAUGE, "seconds",
+                    "How long the [snapshot in `version-2`](disks.md#snapshots) has been overdue; 0 while it is on time"),
             Figure.metric("disk.free.bytes", Kind.GAUGE, "bytes", "Free space in `dataDir` or `dataLogDir`, whichever has less"),
             Figure.metric("disk.budget.used.percent", Kind.GAUGE, "",
                     "How full the fuller volume is, counting the reserve; 100 when it is low"),

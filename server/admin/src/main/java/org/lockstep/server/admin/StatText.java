@@ -79,7 +79,7 @@ final class StatText {
         if (missingFiles > 0) {
             text.append(MissingFiles.FIELD).append(": ").append(missingFiles).append('\n');
         }
-        text.append(QuarantinedData.line(server));
+        text.append(QuarantinedData.line(server)).append(LateSnapshot.line(server));
         if (Math.abs(server.clockSkewMillis()) >= SkewLog.WRONG_MILLIS) {
             text.append("Clock: ").append(SkewLog.describe(server.clockSkewMillis())).append('\n');
         }

@@ -1,26 +1,26 @@
 package org.lockstep.server.http;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.lockstep.backup.KeptOrder;
 import org.lockstep.backup.LiveSnapshot;
 import org.lockstep.backup.LiveState;
-import org.lockstep.backup.OutgoingCopy;
 import org.lockstep.backup.ViewIdentity;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.server.admin.BackupSource;
 import org.lockstep.server.admin.Facts;
-import org.lockstep.server.admin.ServerFacts;
 import org.lockstep.server.http.CheckedDownload.Reply;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.acl.ReadAccess;
+import org.lockstep.wire.IoErrors;
+import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,8 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotCommand implements Command.Work {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCommand.class);
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
-    private static final long PAUSE_MILLIS = 10;
 
     private final AtomicBoolean busy = new AtomicBoolean();
     private final BackupToken token;
@@ -82,7 +80,7 @@ final class SnapshotCommand implements Command.Work {
             return failed(410, "this server has another history than the backup, because disks were restored");
         }
         if ("false".equalsIgnoreCase(query.parameters().get("streaming"))) {
-            return checkpoint(facts);
+            return writeFile(facts);
         }
         if (after == null) {
             return alone(() -> isContinuous ? takeState(facts, access, reader) : takeSnapshot(facts, access));
@@ -90,21 +88,27 @@ final class SnapshotCommand implements Command.Work {
         return new OrderPart(facts, access, reader).answer(after, query.parameters().containsKey("hold"));
     }
 
-    /** ZooKeeper writes a snapshot file on the server for this. Here the checkpoint is what a restart begins with. */
-    private Map<String, Object> checkpoint(Facts facts) {
+    /** Answers when the snapshot is in {@code version-2}. The caller gets no data, so ACLs do not matter. */
+    private Map<String, Object> writeFile(Facts facts) {
         return alone(() -> {
-            OutgoingCopy copy = take(facts, (source, zxid) -> LiveSnapshot.of(source.state(), zxid));
-            return copy == null ? null : new CheckedDownload(copy, () -> receipt(copy), () -> busy.set(false));
+            BackupSource server = facts.ask(each -> BackupSource.isCurrent(each) ? each.backupSource() : null);
+            LiveSnapshot copy = server == null ? null : BackupSource.takeSnapshot(facts::ask);
+            return copy == null ? null : new CheckedDownload(copy, () -> receipt(server, copy), () -> busy.set(false));
         });
     }
 
     /** The headers of a snapshot, without its content. */
-    private static Reply receipt(OutgoingCopy copy) {
-        String warning = "the state is on disk, but no snapshot file was written to version-2; for a backup, omit streaming=false "
-                + "or run lockstep backup";
-        Map<String, String> headers = copy.headers();
-        LOG.warn("The snapshot command was called with streaming=false: {}", warning);
-        return Reply.of(200, headers, new TreeMap<>(Map.of("last_zxid", headers.get("last_zxid"), "warning", warning)), null);
+    private static Reply receipt(BackupSource server, LiveSnapshot copy) {
+        try {
+            BackupSource.SnapshotFile file = server.files().write(copy);
+            String zxid = "0x" + Long.toHexString(file.zxid());
+            return Reply.of(200, Map.of("last_zxid", zxid, "snapshot_size", Long.toString(Files.size(file.path()))),
+                    Map.of("last_zxid", zxid), null);
+        } catch (IOException | ZooKeeperDataException e) {
+            String why = "cannot write a snapshot to version-2: " + (e instanceof IOException io ? IoErrors.reason(io) : e.getMessage());
+            LOG.warn("The snapshot command has failed: {}", why);
+            return Reply.of(500, Map.of(), Map.of(), why);
+        }
     }
 
     /** @param taker returns null when the state on the disk is behind */
@@ -129,13 +133,8 @@ final class SnapshotCommand implements Command.Work {
         return Map.of("error", new CommandPages.Failure(status, why));
     }
 
-    /** Takes a copy of a state that has a transaction, or returns null. */
-    private interface Taker<T extends OutgoingCopy> {
-        T take(BackupSource source, long zxid);
-    }
-
     private Download takeSnapshot(Facts facts, BackupAccess access) {
-        LiveSnapshot copy = take(facts, (source, zxid) -> LiveSnapshot.of(source.state(), zxid));
+        LiveSnapshot copy = BackupSource.takeSnapshot(facts::ask);
         return copy == null ? null : new CheckedDownload(copy, () -> Reply.of(check(copy, access)), () -> busy.set(false));
     }
 
@@ -153,7 +152,7 @@ final class SnapshotCommand implements Command.Work {
         boolean isHeld = log.take(server -> server.backupSource().replica().copies()
                 .hold(Positions.ofMark(server.backupSource().state().mark())));
         LiveState copy = options == null || !isHeld ? null
-                : take(facts, (source, zxid) -> LiveState.of(source.state(), zxid, options, newestView(facts, access),
+                : BackupSource.take(facts::ask, (source, zxid) -> LiveState.of(source.state(), zxid, options, newestView(facts, access),
                         source.replica().clock()::timeMillis));
         if (copy == null) {
             log.release();
@@ -172,29 +171,5 @@ final class SnapshotCommand implements Command.Work {
     /** The view may have changed during the wait for a checkpoint. */
     private static ViewRecord newestView(Facts facts, BackupAccess access) {
         return Objects.requireNonNullElse(facts.ask(server -> server.backupSource().replica().status().decided()), access.view());
-    }
-
-    /** Null when the state on the disk does not come to where the server stands now. */
-    private static <T extends OutgoingCopy> T take(Facts facts, Taker<T> taker) {
-        BackupSource source = facts.ask(ServerFacts::backupSource);
-        Long zxid = facts.ask(ServerFacts::lastZxid);
-        long begunNanos = System.nanoTime();
-        while (source != null && zxid != null && System.nanoTime() - begunNanos < PATIENCE_NANOS) {
-            T copy = taker.take(source, zxid);
-            if (copy != null) {
-                return copy;
-            }
-            facts.ask(server -> {
-                server.backupSource().replica().checkpoint();
-                return null;
-            });
-            try {
-                Thread.sleep(PAUSE_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return null;
-            }
-        }
-        return null;
     }
 }

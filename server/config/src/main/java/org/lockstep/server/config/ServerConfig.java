@@ -523,6 +523,11 @@ public final class ServerConfig {
         return (Integer) values.get(Setting.SCRUB_INTERVAL_MILLIS);
     }
 
+    /** 0 if the server writes snapshots only on request. */
+    public int snapshotIntervalMillis() {
+        return (Integer) values.get(Setting.SNAPSHOT_INTERVAL_MILLIS);
+    }
+
     /** When less is free where the data lies, requests that add to it are refused; 0 for never. */
     public long diskReserveBytes() {
         return (Long) values.get(Setting.DISK_RESERVE_BYTES);

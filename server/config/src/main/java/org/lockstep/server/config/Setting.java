@@ -43,6 +43,8 @@ public enum Setting {
     DATA_DIR_AUTOCREATE(DATA, "datadir.autocreate", isTrue(), "true", RESTART, "Create missing data directories"),
     DB_AUTOCREATE(DATA, "db.autocreate", isTrue(), "true", RESTART,
         "`false`: an [empty server](disks.md#empty-servers) starts a new tree only if `dataDir` has a file named `initialize`"),
+    SNAPSHOT_INTERVAL_MILLIS(DATA, "snapshotIntervalMillis", number(0, Integer.MAX_VALUE), "300000", RESTART,
+        "Least time (ms) between the [snapshots](disks.md#snapshots) in `version-2`. 0: only on request, and none at a stop"),
     TRUST_EMPTY_SNAPSHOT(DATA, "snapshot.trust.empty", isTrue(), "false", RESTART,
         "Let a [takeover](../tasks/migration.md) use ZooKeeper's logs without a snapshot, even if they begin in a later epoch"),
     CHECK_ZOOKEEPERS_DIGEST(DATA, "digest.enabled", isTrue(), "true", RESTART,

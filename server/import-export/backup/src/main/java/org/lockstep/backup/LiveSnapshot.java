@@ -34,6 +34,11 @@ public final class LiveSnapshot implements OutgoingCopy {
         return null;
     }
 
+    /** It is closed with this. */
+    public StoredTree tree() {
+        return tree;
+    }
+
     /** The first znode that {@code reader} may not read, or null. Parents come first, so the reader could find that path by itself. */
     public String firstUnreadable(ReadAccess reader) {
         return UnreadableZnode.firstIn(tree, reader);

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -82,7 +83,7 @@ public final class Exporter {
         if (!DataDirectory.exists(dataDir)) {
             throw new ZooKeeperDataException(dataDir + " contains no Lockstep data; use the dataDir from the server's zoo.cfg");
         }
-        if (ZooKeeperData.isIn(target, target)) {
+        if (ZooKeeperData.isIn(target, target) && !(Files.isSameFile(target, dataDir) && hasOnlyOwnSnapshots(target))) {
             throw new ZooKeeperDataException(target + " already has ZooKeeper files in version-2; move them, or use another directory");
         }
         try (DataDirectory directory = DataDirectory.open(dataDir, dataLogDir, StorageOptions.DEFAULT)) {
@@ -96,6 +97,11 @@ public final class Exporter {
             }
         }
         return replayAndWrite(dataDir, dataLogDir, target, settings.get(), progress);
+    }
+
+    private static boolean hasOnlyOwnSnapshots(Path dataDir) {
+        ZooKeeperFiles files = ZooKeeperFiles.in(dataDir, dataDir);
+        return files.logs().isEmpty() && files.snapshots().stream().allMatch(each -> OwnSnapshot.of(each.file(), each.zxid()) != null);
     }
 
     private static boolean hasUnappliedEntries(DataDirectory directory, Position applied) {
@@ -156,11 +162,14 @@ public final class Exporter {
 
     private static void publish(Result result) throws IOException {
         Path directory = result.file().getParent();
+        if (ZooKeeperData.newestFile(directory, directory) > result.zxid()) {
+            throw new ZooKeeperDataException(directory + " has a snapshot that is ahead of the export; move it, or use another directory");
+        }
         // ZooKeeper refuses to start when the epochs are behind its data.
         String epoch = Long.toString(result.zxid() >>> Integer.SIZE);
         DurableFiles.write(directory.resolve("acceptedEpoch"), epoch);
         DurableFiles.write(directory.resolve("currentEpoch"), epoch);
-        Files.move(directory.resolve(DRAFT), result.file());
+        Files.move(directory.resolve(DRAFT), result.file(), StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(directory);
     }
 }

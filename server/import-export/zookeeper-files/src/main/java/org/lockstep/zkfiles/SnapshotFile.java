@@ -26,6 +26,15 @@ public final class SnapshotFile {
 
     /** Takes what a snapshot holds, in its order. */
     public interface Sink {
+        /** Keeps nothing. */
+        Sink NONE = new Sink() {
+            @Override
+            public void session(long id, int timeoutMillis) {}
+
+            @Override
+            public void node(String path, TreeNode node, byte[] data) {}
+        };
+
         void session(long id, int timeoutMillis);
 
         /** An ACL that znodes refer to by its number. */

@@ -34,6 +34,7 @@ public final class SnapshotWriter {
     private final Map<Long, Integer> sessions;
     private final AclNumbers surveyed;
     private final NodeDigest digest = new NodeDigest();
+    private long databaseId = -1;
     private long sum;
     private long count;
 
@@ -66,13 +67,18 @@ public final class SnapshotWriter {
         return path.equals(ZooKeeperTree.ROOT) ? "" : path;
     }
 
+    /** See {@link OwnSnapshot}. */
+    void setDatabaseId(long id) {
+        databaseId = id;
+    }
+
     /** How many bytes {@link #write} will write. */
     public long length() {
         return length;
     }
 
     private void begin(Progress progress) {
-        pending.writeInt(SnapshotFile.MAGIC).writeInt(SnapshotFile.VERSION).writeLong(-1);
+        pending.writeInt(SnapshotFile.MAGIC).writeInt(SnapshotFile.VERSION).writeLong(databaseId);
         pending.writeInt(sessions.size());
         sessions.forEach((id, timeoutMillis) -> pending.writeLong(id).writeInt(timeoutMillis));
         pending.writeInt(Math.toIntExact(surveyed.count()));

@@ -5,7 +5,7 @@ import java.util.function.BiConsumer;
 import org.lockstep.state.Node;
 
 /** A tree with its sessions that does not change while it is written down. */
-interface WholeTree {
+public interface WholeTree {
     /** The zxid of the last transaction in it. */
     long lastZxid();
 

@@ -1,6 +1,7 @@
 package org.lockstep.zkfiles;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,15 +65,31 @@ public record ZooKeeperFiles(Path dataDir, List<Named> snapshots, List<Named> lo
         return found;
     }
 
-    private static long epoch(Path file) throws IOException {
-        if (!Files.exists(file)) {
-            return 0;
+    /** 0 if the file is missing or damaged. */
+    static long epoch(Path file) {
+        try {
+            return validEpoch(file);
+        } catch (ZooKeeperDataException damaged) {
+            return 0; // a server that has its own data does not need it
         }
-        String text = Files.readString(file).trim();
-        if (!text.matches("[0-9]{1,10}")) {
-            throw new ZooKeeperDataException(file + " is damaged: \"" + text + "\" is not an epoch" + REMEDY);
+    }
+
+    private static long validEpoch(Path file) {
+        try {
+            String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1).trim() : "0";
+            if (!text.matches("[0-9]{1,10}")) {
+                throw new ZooKeeperDataException(file + " is damaged: \"" + text + "\" is not an epoch" + REMEDY);
+            }
+            return Long.parseLong(text);
+        } catch (IOException e) {
+            throw new ZooKeeperDataException("cannot read " + file + ": " + e + "; check that this user has read permission", e);
         }
-        return Long.parseLong(text);
+    }
+
+    /** An import must not take a damaged epoch for 0. */
+    void requireValidEpochs() {
+        validEpoch(versionTwo(dataDir).resolve("currentEpoch"));
+        validEpoch(versionTwo(dataDir).resolve("acceptedEpoch"));
     }
 
     /** Whether no server has ever served from here. */
@@ -82,6 +99,7 @@ public record ZooKeeperFiles(Path dataDir, List<Named> snapshots, List<Named> lo
 
     /** If ZooKeeper ran without this {@code dataLogDir}, its last writes are beside the snapshots. It refuses such a start too. */
     void requireNoLogsLeftOut(Path dataLogDir, long snapshotZxid) {
+        requireValidEpochs();
         for (Named stray : in(dataDir, dataDir).logs()) {
             if (logs.stream().anyMatch(log -> stray.zxid() < log.zxid() && log.zxid() <= snapshotZxid + 1)) {
                 continue; // the snapshot has all of its writes

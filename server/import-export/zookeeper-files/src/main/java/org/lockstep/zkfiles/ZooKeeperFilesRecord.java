@@ -19,17 +19,18 @@ import org.jspecify.annotations.Nullable;
 import org.lockstep.files.Checksums;
 import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DurableFiles;
+import org.lockstep.files.GuardedFiles;
 
 /**
- * Remembers the newest of ZooKeeper's files beside a data directory. A server reads them only once, so it must notice
- * if an operator puts others there and expects it to start from them.
+ * Remembers the newest of ZooKeeper's files beside a data directory. A server starts from its own data, so it must
+ * notice if an operator puts others there and expects it to start from them. Each of its own snapshots renews this.
  *
  * <p>A false alarm keeps a healthy server down. Purging, compressing or copying the files therefore counts as no
  * change, and neither does a record that cannot be understood.
  */
 @NullMarked
 public final class ZooKeeperFilesRecord {
-    private static final String FILE = "ZOOKEEPER-FILES";
+    public static final String FILE = "ZOOKEEPER-FILES";
     private static final String HEADER = "newest files in version-2, format 1\n";
     private static final Pattern FORMAT = Pattern.compile(
             HEADER + "snapshot (-1|[0-9a-f]{1,16}) (\\S+) (.+)\nlog (-1|[0-9a-f]{1,16})\nepoch ([0-9]{1,10})\n");
@@ -46,6 +47,8 @@ public final class ZooKeeperFilesRecord {
     private final Path snapshotDir;
     private final Path logDir;
     private final Path file;
+    /** Exists from {@link #beginChange} until {@link #update}. */
+    private final Path changing;
 
     /** How the files differ from those that the server knows. */
     public enum Change {
@@ -65,7 +68,7 @@ public final class ZooKeeperFilesRecord {
 
         static @Nullable Newest decode(String text) {
             Matcher fields = FORMAT.matcher(text);
-            return fields.matches()
+            return fields.matches() && (fields.group(1).equals("-1") || fields.group(3).contains(fields.group(1)))
                     ? new Newest(
                             zxid(fields.group(1)),
                             fields.group(2),
@@ -96,6 +99,7 @@ public final class ZooKeeperFilesRecord {
         this.snapshotDir = dataDir.resolve("version-2");
         this.logDir = dataLogDir.resolve("version-2");
         this.file = dataDir.resolve(DirectoryFormat.NAME).resolve(FILE);
+        this.changing = file.resolveSibling(FILE + ".changing");
     }
 
     /** The {@code version-2} directories that have a snapshot or a log. */
@@ -113,6 +117,9 @@ public final class ZooKeeperFilesRecord {
             return Optional.empty();
         }
         Newest now = look();
+        if (now.log <= before.log && Files.exists(changing) && isOwn(now)) {
+            return Optional.of(Change.NONE);
+        }
         if (now.snapshot > before.snapshot || now.log > before.log) {
             boolean reachesFurther = Math.max(now.snapshot, now.log) > Math.max(before.snapshot, before.log);
             return Optional.of(reachesFurther ? Change.NEWER : Change.REPLACED);
@@ -120,21 +127,52 @@ public final class ZooKeeperFilesRecord {
         if (now.snapshot == NONE) {
             return Optional.of(Change.NONE);
         }
-        boolean isOther = now.snapshot != before.snapshot || now.hasOtherContentThan(before);
+        boolean isOther = now.snapshot != before.snapshot || now.hasOtherContentThan(before) && !isOwn(now) && isWhole(now);
         // The same snapshot without its log or epoch: either a purge has left it, or it was put into an emptied
         // directory.
         boolean isAlone = now.log < before.log || now.epoch < before.epoch;
         return Optional.of(isOther || isAlone && arrivedAfter(now, file) ? Change.REPLACED : Change.NONE);
     }
 
+    /** As {@link #change}, for a running server: it replaces a snapshot that was only taken away. */
+    boolean hasArrivals() throws IOException {
+        Newest before = read();
+        Newest now = look();
+        return before != null
+                && change().orElse(Change.NONE) != Change.NONE
+                && (now.snapshot >= before.snapshot || now.log > before.log || arrivedAfter(now, file));
+    }
+
+    private boolean isOwn(Newest now) {
+        return now.snapshot != NONE && OwnSnapshot.of(snapshotDir.resolve(now.snapshotName), now.snapshot) != null;
+    }
+
+    /** Nobody would restore a damaged snapshot, so the disk has changed it. */
+    private boolean isWhole(Newest now) {
+        try {
+            SnapshotFile.read(snapshotDir.resolve(now.snapshotName), SnapshotFile.Sink.NONE, _ -> {});
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Until the next {@link #update}, even after a crash, any snapshot of Lockstep's may be the newest. */
+    void beginChange() throws IOException {
+        DurableFiles.write(changing, "");
+    }
+
     /**
-     * As {@link #change}, for a takeover by an earlier release.
+     * As {@link #change}, for a takeover by an earlier release, or if {@code lockstep-3} has been replaced.
      *
      * @param newestFile the highest zxid in the names of the files at that time
      * @param note a file that was written then
      */
     public Change changeSince(long newestFile, Path note) throws IOException {
         Newest now = look();
+        if (isOwn(now)) {
+            return now.log > Math.max(newestFile, now.snapshot) ? Change.NEWER : Change.NONE;
+        }
         long newest = Math.max(now.snapshot, now.log);
         if (newest > newestFile) {
             return Change.NEWER;
@@ -147,6 +185,9 @@ public final class ZooKeeperFilesRecord {
         Newest now = look();
         if (now.snapshot != NONE || !now.equals(read())) { // with a snapshot, the time of the record matters too
             DurableFiles.write(file, now.encode());
+        }
+        if (GuardedFiles.deleteIfExists(changing)) {
+            DurableFiles.syncDirectory(file.getParent());
         }
     }
 

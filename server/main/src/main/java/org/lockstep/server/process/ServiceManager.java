@@ -39,6 +39,11 @@ public final class ServiceManager {
         tell("STOPPING=1\nSTATUS=stopping");
     }
 
+    /** The stop needs longer than usual. zkServer.sh grants the same. */
+    public static void extendStop() {
+        tell("EXTEND_TIMEOUT_USEC=" + TimeUnit.MINUTES.toMicros(10));
+    }
+
     private static void tell(String state) {
         if (SOCKET == null || SOCKET.isEmpty()) {
             return;

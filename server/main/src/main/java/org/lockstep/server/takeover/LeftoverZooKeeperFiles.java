@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * ZooKeeper's files beside Lockstep's data. They stay as the way back, but the server neither reads nor updates them,
- * so ZooKeeper's way to back up and restore would silently use the wrong data.
+ * The files in {@code version-2}, beside Lockstep's data. The server does not start from them, so ZooKeeper's way to
+ * restore a snapshot would silently do nothing.
  */
 @NullMarked
 public final class LeftoverZooKeeperFiles {
@@ -33,13 +33,9 @@ public final class LeftoverZooKeeperFiles {
         record = new ZooKeeperFilesRecord(dataDir, config.dataLogDir());
     }
 
-    /** What the operator must know for as long as the files exist. */
+    /** Nothing to warn of: the server keeps the files current. */
     public Optional<String> warning() {
-        return record.directoriesInUse().isEmpty()
-                ? Optional.empty()
-                : Optional.of("Lockstep never updates version-2 in " + dataDir + ", so a backup of those files has none"
-                        + " of the writes since the takeover. Change backup jobs to run lockstep backup, and move "
-                        + directories() + " away when you no longer need to go back to ZooKeeper");
+        return Optional.empty();
     }
 
     /** Why a server must not start: the files are not those that it has seen before. */
@@ -78,9 +74,8 @@ public final class LeftoverZooKeeperFiles {
      * Call this once the start has succeeded, because a refused data directory must stay untouched. A failure is no
      * reason to stay down, least of all on a full disk.
      */
-    public void rememberAndWarn() {
+    public void remember() {
         try {
-            warning().ifPresent(LOG::warn);
             record.update();
         } catch (IOException | ZooKeeperDataException e) {
             LOG.warn("Cannot record the content of version-2 in {}: {}", dataDir, e.toString());

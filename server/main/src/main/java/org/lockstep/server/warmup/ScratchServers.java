@@ -36,6 +36,7 @@ final class ScratchServers implements AutoCloseable {
         settings.setProperty("clientPortAddress", HOST.getHostAddress());
         settings.setProperty("maxClientCnxns", "0");
         settings.setProperty("diskReserveBytes", "0");
+        settings.setProperty("snapshotIntervalMillis", "0");
         settings.setProperty("cacheBytes", "1m");
         if (count > 1) {
             addEnsemble(settings, count);

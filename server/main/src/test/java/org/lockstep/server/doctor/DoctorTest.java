@@ -70,25 +70,25 @@ class DoctorTest {
 
     @Tag("slow")
     @Test
-    void zooKeepersFilesAreAWarningAndAnAttemptToRestoreThemIsAnError() throws Exception {
+    void anAttemptToRestoreASnapshotByCopyingItIsAnError() throws Exception {
         examine();
         Path data = directory.resolve("data");
         LockstepServer.start(ServerConfig.load(directory.resolve("zoo.cfg"))).close();
         Exporter.write(data, data, data, Progress.silent());
-        assertSays(examine(), "warn +version-2 +Lockstep never updates version-2 .* run lockstep backup.*");
+        examine();
         assertTrue(healthy);
         Files.createFile(data.resolve("version-2/snapshot.900000000"));
         assertSays(examine(), "FAIL +version-2 .* run lockstep restore .*");
     }
 
     @Test
-    void aServerThatWaitsToTakeOverIsRecognizedAndToldToKeepItsFiles() throws Exception {
+    void aServerThatWaitsToTakeOverIsRecognized() throws Exception {
         Path data = directory.resolve("data");
         start("source").close();
         Exporter.write(directory.resolve("source"), directory.resolve("source"), data, Progress.silent());
         Files.writeString(data.resolve("myid"), "1");
         String[] servers = {"server.1=127.0.0.1:" + FreePorts.next() + ":1", "server.2=127.0.0.1:" + FreePorts.next() + ":1"};
-        assertSays(examine(servers), "warn +version-2 .* keep those files.*");
+        assertSays(examine(servers), "ok +version-2 .* will take it over");
         assertTrue(healthy);
 
         ServerConfig config = ServerConfig.load(directory.resolve("zoo.cfg"));

@@ -49,7 +49,9 @@ class ZooKeeperTakeoverTest {
 
     private static LockstepServer start(Path dataDir) throws Exception {
         Path logDir = dataDir.resolveSibling(dataDir.getFileName() + "-log");
-        return LockstepServer.start(TestServer.config(dataDir, "dataLogDir", (Files.exists(logDir) ? logDir : dataDir).toString()));
+        // Without snapshots of its own, as after a kill, ZooKeeper's files stay the newest. SnapshotsTest has the other case.
+        return LockstepServer.start(TestServer.config(dataDir, "dataLogDir", (Files.exists(logDir) ? logDir : dataDir).toString(),
+                "snapshotIntervalMillis", "0"));
     }
 
     @Test
@@ -214,7 +216,8 @@ class ZooKeeperTakeoverTest {
     @Test
     void otherContentUnderTheSameNameIsNotIgnored() throws Exception {
         start(dataDir).close();
-        Files.writeString(snapshot(), "another snapshot");
+        Path other = Exporter.write(dataDir, dataDir, directory.resolve("other"), Progress.silent()).file();
+        Files.write(snapshot(), Files.readAllBytes(other));
         assertRefusesAndNamesTheRestoreCommand(dataDir);
     }
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.cli.connect.Connector;
 import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.server.admin.LateSnapshot;
 import org.lockstep.server.admin.MissingFiles;
 import org.lockstep.server.admin.QuarantinedData;
 import org.lockstep.server.admin.RoleText;
@@ -164,6 +165,9 @@ public final class StatusReport {
                 lines.add("Server " + name + " has quarantined data that was damaged or differed from the ensemble's:"
                         + " run lockstep doctor on its host.");
             }
+            if (!server.field(LateSnapshot.FIELD).isEmpty()) {
+                lines.add(LateSnapshot.warning("Server " + name));
+            }
             if (!server.field("Clock").isEmpty()) {
                 lines.add("The clock of server " + name + " is " + server.field("Clock") + ": check NTP there.");
             }
@@ -277,6 +281,9 @@ public final class StatusReport {
         }
         if (!server.field(QuarantinedData.FIELD).isEmpty()) {
             always += ", " + member("quarantined_directories", server.field(QuarantinedData.FIELD));
+        }
+        if (!server.field(LateSnapshot.FIELD).isEmpty()) {
+            always += ", " + member("snapshot_overdue_seconds", server.field(LateSnapshot.FIELD));
         }
         for (Map.Entry<String, String> field :
                 server.role().map(RoleText::fields).orElse(Map.of()).entrySet()) {

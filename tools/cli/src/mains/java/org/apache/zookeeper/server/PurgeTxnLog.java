@@ -9,6 +9,6 @@ public final class PurgeTxnLog {
 
     public static void main(String[] arguments) {
         System.out.println(
-                "Nothing to clean up: Lockstep keeps no snapshots, and the server deletes old log entries itself.");
+                "Nothing to clean up: the server deletes its old snapshots and log entries itself.");
     }
 }
