@@ -97,7 +97,7 @@ public record Lineage(List<History> histories) {
         return history != null && history.firstViewId() == viewId && history.loss() == Loss.RESTORE;
     }
 
-    boolean remembers(long viewId) {
+    public boolean remembers(long viewId) {
         return histories.size() < HISTORIES_MAX || at(viewId) != null;
     }
 

@@ -46,15 +46,40 @@ final class RestoreScripts {
     /** The same, and server 3 stays away until the others have forgotten the history of the copies. */
     static void longAgo(ScriptedRun run) {
         inSameView(run);
+        forgetHistory(run, 2);
+    }
+
+    /** Server 3 comes in time with newer writes, but has forgotten the history of the copies. */
+    static void ofForgottenCopies(ScriptedRun run) {
+        Copies copies = Copies.take(run);
+        run.kill(2);
+        run.awaitView(1, 3);
+        forgetHistory(run, 3);
+        run.kill(3);
+        copies.restore(run);
+        run.start(3);
+        run.await(
+                "outcome of the restore",
+                () -> run.node(1).view() != null || run.node(1).cause().contains("recover on server 3"));
+        run.runMillis(500);
+        if (run.node(1).view() != null) {
+            throw new SimulationFailure("the copies do not wait for the newer voter\n" + run.simulation.states());
+        }
+        run.kill(3);
+        run.awaitView(1, 2);
+    }
+
+    /** Server 1 has no majority without the other, so each of its restarts begins a history. */
+    private static void forgetHistory(ScriptedRun run, int other) {
         for (int i = 0; i <= Lineage.HISTORIES_MAX; i++) {
-            long viewId = run.node(2).view().viewId();
+            long viewId = run.node(other).view().viewId();
             run.kill(1);
             run.start(1);
             run.await(
                     "view after the restart",
                     () -> run.node(1).view() != null
-                            && run.node(2).view() != null
-                            && run.node(2).view().viewId() > viewId);
+                            && run.node(other).view() != null
+                            && run.node(other).view().viewId() > viewId);
         }
     }
 

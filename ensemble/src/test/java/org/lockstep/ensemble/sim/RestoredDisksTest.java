@@ -26,6 +26,10 @@ class RestoredDisksTest {
                 MIXED,
                 edit("Lineage", "!Objects.equals(at(viewId), other.at(viewId))", "false")),
         FORGOTTEN_HISTORY_TRUSTED(Script.RESTORE_LONG_AGO, MIXED, edit("Lineage", "? viewId > 0", "? false")),
+        VOTER_FAR_AHEAD_IGNORED(
+                Script.RESTORE_OF_FORGOTTEN_COPIES,
+                "do not wait for the newer voter",
+                edit("election/RestartChoice", "if (context.histories.isFar", "if (false && context.histories.isFar")),
         DROPPED_WRITES_OVERWRITTEN(
                 Script.RESTORE_IN_SAME_VIEW, "overwrites", edit("Lineage", "if (isInRange", "if (false")),
         FOLLOWED_VIEW_NOT_STORED(

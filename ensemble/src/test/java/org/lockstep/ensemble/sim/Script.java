@@ -33,6 +33,7 @@ enum Script implements Scenario {
     READER_SEEMS_DEAD(3, DURABLE, Script::readerSeemsDead),
     RESTORE_IN_SAME_VIEW(3, DURABLE, RestoreScripts::inSameView),
     RESTORE_LONG_AGO(3, DURABLE, RestoreScripts::longAgo),
+    RESTORE_OF_FORGOTTEN_COPIES(3, DURABLE, RestoreScripts::ofForgottenCopies),
     RESTORE_BESIDE_DROPPED_SLOTS(3, DURABLE, RestoreScripts::besideDroppedSlots),
     RESTORE_BESIDE_A_STANDBYS_PROMISE(3, DURABLE, RestoreScripts::besideAStandbysPromise),
     RESTORE_OF_SKIPPED_SLOT(3, 1, DURABLE, RestoreScripts::ofSkippedSlot),

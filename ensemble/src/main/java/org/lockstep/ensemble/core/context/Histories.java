@@ -137,6 +137,12 @@ public final class Histories {
                 && context.running.now() - peer.claim.heardAt < context.options.failureTimeoutNanos();
     }
 
+    /** Whether that server has forgotten this server's view, so that it may well have later writes of this history. */
+    public boolean isFarAhead(int serverId, long ownViewId) {
+        return conflictsWith(serverId)
+                && !context.peers.of(serverId).claim.lineage.remembers(ownViewId);
+    }
+
     /** Whether this server serves clients in another history. */
     public boolean servesOther(int serverId) {
         return conflictsWith(serverId) && context.peers.of(serverId).claim.serves;

@@ -39,6 +39,13 @@ final class RestartChoice {
     }
 
     Outcome choose(boolean graceIsOver) {
+        for (Voter voter : previous.voters()) {
+            if (context.histories.isFarAhead(voter.serverId(), previous.viewId())) {
+                return new Wait("server " + voter.serverId() + " is too far ahead to tell whether this data fits its"
+                        + " own. To give up its writes, stop it until the others serve. To keep them, " + RECOVER
+                        + "server " + voter.serverId() + MANUAL);
+            }
+        }
         // Logs that look whole may have lost their ends, or be old copies. Only a missing disk can show that, and it
         // need not be a member's: a standby follows the log, and may have joined a view that the copies do not know.
         boolean awaitsDisks =
