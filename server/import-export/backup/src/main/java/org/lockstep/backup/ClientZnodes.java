@@ -54,8 +54,7 @@ final class ClientZnodes implements Rehearsal.Server {
             return config;
         }
 
-        int restoreStats(List<RestoredStat> stats) throws InterruptedException {
-            byte[] body = new MigrationRequest().restoreStats(stats);
+        int migrate(byte[] body) throws InterruptedException {
             Record request = new Record() {
                 @Override
                 public void serialize(OutputArchive archive, String tag) throws IOException {
@@ -233,7 +232,7 @@ final class ClientZnodes implements Rehearsal.Server {
 
     /** The paths of stats are the server's own, so a chroot rules them out. */
     @Override
-    public boolean acceptsStats() {
+    public boolean accepts(byte[] request) {
         if (new ConnectStringParser(target.connectString()).getChrootPath() != null) {
             return false;
         }
@@ -241,7 +240,7 @@ final class ClientZnodes implements Rehearsal.Server {
             // Even a refused request enters the log, where it would end a continuous backup that is subject to ACLs.
             List<ClientInfo> identities = ask(probe.client::whoAmI);
             boolean mayBeSuper = identities == null || hasSuper(identities);
-            return mayBeSuper && ask(() -> probe.client.restoreStats(List.of())) == ErrorCode.OK;
+            return mayBeSuper && ask(() -> probe.client.migrate(request)) == ErrorCode.OK;
         } catch (IOException e) {
             throw new FailedException(e.getMessage(), e);
         }
@@ -250,7 +249,7 @@ final class ClientZnodes implements Rehearsal.Server {
     @Override
     public void restoreStats(List<RestoredStat> stats) {
         ask(() -> {
-            int error = client.restoreStats(stats);
+            int error = client.migrate(new MigrationRequest().restoreStats(stats));
             if (error != ErrorCode.OK) {
                 throw KeeperException.create(KeeperException.Code.get(error), stats.get(0).path());
             }

@@ -179,9 +179,9 @@ final class LinkZnodes implements Znodes {
     }
 
     @Override
-    public boolean acceptsStats() {
+    public boolean accepts(byte[] request) {
         try {
-            link.send(OpCode.MIGRATE, new MigrationRequest().restoreStats(List.of()));
+            link.send(OpCode.MIGRATE, request);
             int error = link.receive().error();
             return error != ErrorCode.UNIMPLEMENTED && error != ErrorCode.NO_AUTH;
         } catch (IOException e) {

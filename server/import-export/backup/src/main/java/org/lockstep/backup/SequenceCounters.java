@@ -8,7 +8,7 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 
 /**
- * Raises sequence counters where the server does not {@linkplain Znodes#acceptsStats accept stats}. An ordinary client
+ * Raises sequence counters where the server does not {@linkplain Znodes#accepts accept stats}. An ordinary client
  * can do that only by creating a child for each number. The same multi deletes it again.
  */
 @NullMarked

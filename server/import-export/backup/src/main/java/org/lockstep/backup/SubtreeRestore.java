@@ -15,6 +15,7 @@ import org.lockstep.backup.DeletedZnodes.Role;
 import org.lockstep.state.Node;
 import org.lockstep.state.Owner;
 import org.lockstep.state.migration.Migration;
+import org.lockstep.state.migration.MigrationRequest;
 import org.lockstep.state.migration.RestoredStat;
 import org.lockstep.state.migration.WholeState;
 import org.lockstep.wire.Acl;
@@ -36,7 +37,7 @@ import org.lockstep.zkfiles.io.ScratchFile;
 final class SubtreeRestore implements AutoCloseable {
     static final String SYSTEM = "/zookeeper";
     private static final int ANY_VERSION = -1;
-    private static final String NEW_STATS = "; versions and times were not restored, which needs the super user";
+    private static final String NEW_STATS = "; versions and times were not restored, which needs the super user and feature level 9";
     private static final String NO_QUOTAS = "; the backup's quotas were not restored: set them with setquota";
     /** The default of {@code jute.maxbuffer}, and what a request may need besides its path, data and ACL. */
     private static final int REQUEST_BYTES_MAX = 0xfffff;
@@ -226,9 +227,10 @@ final class SubtreeRestore implements AutoCloseable {
             return;
         }
         mayHaveWritten = true;
-        if (znodes.acceptsStats()) {
+        if (znodes.accepts(new MigrationRequest().restoreStats(List.of()))) {
+            hasNewStats = scope == RestoredStat.Scope.VERSIONS && !znodes.accepts(new MigrationRequest().lowersNoVersion());
             setAcls(otherAcls);
-            restoreStats(scope);
+            restoreStats(hasNewStats ? RestoredStat.Scope.COUNTER : scope);
         } else {
             hasNewStats = true;
             SequenceCounters counters = new SequenceCounters(znodes);

@@ -84,8 +84,8 @@ interface Znodes extends AutoCloseable {
 
     void setAcl(String path, List<Acl> acl, int aversion);
 
-    /** Whether {@link #restoreStats} works: it needs the super user. */
-    boolean acceptsStats();
+    /** Whether the server takes this {@code MigrationRequest}. That needs the super user. */
+    boolean accepts(byte[] request);
 
     void restoreStats(List<RestoredStat> stats);
 

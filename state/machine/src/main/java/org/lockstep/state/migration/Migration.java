@@ -148,6 +148,8 @@ public final class Migration {
             case MigrationRequest.TAKE_OVER -> mayTakeOver(in.readLong());
             case MigrationRequest.RESTORE_STATS ->
                     options.featureLevel() < RESTORE_LEVEL ? ErrorCode.UNIMPLEMENTED : restoreStats(requestZxid, in);
+            case MigrationRequest.LOWERS_NO_VERSION ->
+                    options.featureLevel() < RISING_VERSIONS_LEVEL ? ErrorCode.UNIMPLEMENTED : ErrorCode.OK;
             default -> ErrorCode.UNIMPLEMENTED;
         };
         if (err == ErrorCode.OK) {

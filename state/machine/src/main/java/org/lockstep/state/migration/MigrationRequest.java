@@ -24,6 +24,7 @@ public final class MigrationRequest {
     static final int CANCEL = 6;
     static final int TAKE_OVER = 7;
     static final int RESTORE_STATS = 8;
+    static final int LOWERS_NO_VERSION = 9;
 
     private final NodeCodec codec = new NodeCodec();
     private final JuteWriter node = new JuteWriter();
@@ -106,6 +107,11 @@ public final class MigrationRequest {
         out.reset().writeInt(RESTORE_STATS).writeInt(stats.size());
         stats.forEach(stat -> stat.writeTo(out));
         return out.toByteArray();
+    }
+
+    /** Changes nothing. UNIMPLEMENTED where {@link #restoreStats} would lower the versions of a tree in use. */
+    public byte[] lowersNoVersion() {
+        return out.reset().writeInt(LOWERS_NO_VERSION).toByteArray();
     }
 
     /** Calls the migration off. */
