@@ -126,6 +126,16 @@ final class BulkIn extends FrameReader implements BulkReceiver.Stream, BulkStrea
     }
 
     @Override
+    public void checkSilence(long nowNanos, long sleptNanos, long silenceNanos) {
+        checkStream(silentNanos(nowNanos, sleptNanos), silenceNanos, receiver == null);
+    }
+
+    @Override
+    void endBroken(String why) {
+        peer.endBroken(this, why);
+    }
+
+    @Override
     public void end(String why) {
         if (over || transport.isClosed()) {
             return;

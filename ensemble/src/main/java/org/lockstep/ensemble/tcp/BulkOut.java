@@ -29,6 +29,7 @@ final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
     /** Why the direction that was tried first failed. */
     private String firstFailure;
     private Channel channel;
+    private Reader answers;
     private long sent;
     private long taken;
     private boolean finished;
@@ -119,7 +120,8 @@ final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
         }
         channel = welcomed;
         Sockets.makeBulk(channel);
-        channel.pipeline().addLast(new Reader());
+        answers = new Reader();
+        channel.pipeline().addLast(answers);
         channel.pipeline().remove(reader);
         transport.frames().begin(Frames.BULK_HEAD);
         channel.writeAndFlush(transport.frames().frame(head), channel.voidPromise());
@@ -202,6 +204,13 @@ final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
     }
 
     @Override
+    public void checkSilence(long nowNanos, long sleptNanos, long silenceNanos) {
+        if (answers != null) {
+            answers.checkStream(answers.silentNanos(nowNanos, sleptNanos), silenceNanos, false);
+        }
+    }
+
+    @Override
     public void end(String why) {
         if (!over && !transport.isClosed()) {
             close();
@@ -244,6 +253,11 @@ final class BulkOut implements BulkSender, BulkStream, Dial.Outcome {
         @Override
         void end(String why) {
             BulkOut.this.end(why);
+        }
+
+        @Override
+        void endBroken(String why) {
+            peer.endBroken(BulkOut.this, why);
         }
 
         @Override

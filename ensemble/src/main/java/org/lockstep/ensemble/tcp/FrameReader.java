@@ -1,6 +1,7 @@
 package org.lockstep.ensemble.tcp;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
@@ -19,6 +20,11 @@ abstract class FrameReader extends ByteToMessageDecoder {
 
     private final int frameBytesMax;
     private final CRC32C crc = new CRC32C();
+    private boolean heard = true;
+    private long heardAt;
+    /** How much of the incomplete frame was there at the last {@link #isAtSameFrame}; 0 once it is whole. */
+    private int seenBytes;
+    private int searchedBytes;
 
     FrameReader(int frameBytesMax) {
         this.frameBytesMax = frameBytesMax;
@@ -36,6 +42,50 @@ abstract class FrameReader extends ByteToMessageDecoder {
     /** The connection is gone. */
     abstract void onInactive();
 
+    /** Ends the connection because what it delivers is damaged, or incomplete. */
+    void endBroken(String why) {
+        end(why);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object bytes) throws Exception {
+        heard = true;
+        super.channelRead(ctx, bytes);
+    }
+
+    /** For how long no byte has come. Called often; {@code sleptNanos} is what this process missed itself. */
+    final long silentNanos(long nowNanos, long sleptNanos) {
+        heardAt = heard ? nowNanos : heardAt + sleptNanos;
+        heard = false;
+        return nowNanos - heardAt;
+    }
+
+    /** Ends a bulk stream that is silent. One that pauses between two frames may be waiting for a slow disk. */
+    final void checkStream(long silentNanos, long silenceNanos, boolean expectsFrame) {
+        boolean isDue = expectsFrame || actualReadableBytes() > 0;
+        long limitNanos = silenceNanos * (isDue ? BulkStream.FRAME_SILENCES : BulkStream.IDLE_SILENCES);
+        if (silentNanos > limitNanos) {
+            endBroken((isDue ? "a frame is incomplete, and " : "") + "nothing was received for " + limitNanos / 1_000_000 + " ms");
+        }
+    }
+
+    /** Whether a frame that was incomplete at the last call still is. */
+    final boolean isAtSameFrame() {
+        boolean same = seenBytes > 0;
+        searchedBytes = same ? seenBytes : 0;
+        seenBytes = actualReadableBytes();
+        return same;
+    }
+
+    /** Whether {@code frame} has come as a part of the incomplete one, between the last two calls of {@link #isAtSameFrame}. */
+    final boolean hasSwallowed(ByteBuf frame) {
+        ByteBuf in = internalBuffer();
+        int skipped = Math.max(0, searchedBytes - frame.readableBytes());
+        boolean found = ByteBufUtil.indexOf(frame, in.slice(in.readerIndex() + skipped, seenBytes - skipped)) >= 0;
+        frame.release();
+        return found;
+    }
+
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         try {
@@ -48,13 +98,14 @@ abstract class FrameReader extends ByteToMessageDecoder {
                 if (in.readableBytes() < Frames.HEADER_BYTES + length) {
                     return;
                 }
+                seenBytes = 0;
                 ByteBuffer frame = in.internalNioBuffer(start + Frames.HEADER_BYTES, length);
                 in.skipBytes(Frames.HEADER_BYTES + length);
                 check(frame, in.getInt(start + Integer.BYTES));
                 onFrame(frame.get(frame.position()) & 0xff, frame);
             }
         } catch (MalformedMessageException e) {
-            end("it sent a malformed message: " + e.getMessage());
+            endBroken("it sent a malformed message: " + e.getMessage());
         }
         if (isOver()) {
             in.skipBytes(in.readableBytes());

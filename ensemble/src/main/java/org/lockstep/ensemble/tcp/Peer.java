@@ -554,6 +554,19 @@ final class Peer implements Dial.Outcome {
         streams.remove(stream);
     }
 
+    /** The stream's owner need not log its failure, because streams often end with their server. */
+    void endBroken(BulkStream stream, String why) {
+        transport.rareLog().warn("stream " + serverId(), "Closed a transfer connection with server " + serverId() + ": " + why);
+        stream.end(why);
+    }
+
+    void checkSilence(long nowNanos, long sleptNanos, long silenceNanos) {
+        if (current != null) {
+            current.checkSilence(nowNanos, sleptNanos, silenceNanos);
+        }
+        List.copyOf(streams).forEach(stream -> stream.checkSilence(nowNanos, sleptNanos, silenceNanos));
+    }
+
     private void endStreams(String why) {
         for (BulkStream stream : List.copyOf(streams)) {
             stream.end(why);

@@ -10,7 +10,9 @@ import java.util.UUID;
 import org.lockstep.ensemble.codec.MalformedMessageException;
 import org.lockstep.ensemble.codec.MessageCodec;
 import org.lockstep.ensemble.codec.MessageFilter;
+import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.codec.WireReader;
+import org.lockstep.ensemble.codec.WireWriter;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Message;
 
@@ -20,6 +22,9 @@ import org.lockstep.ensemble.core.Message;
  * <p>Rows: at most one is queued at a time. A newer one replaces the one that waits for it to be written, and goes behind all
  * messages queued meanwhile; so a slow reader gets few rows and new ones, and never one before its data. (One is queued even
  * when much waits already: else a link that is busy all the time would carry no heartbeat.)
+ *
+ * <p>A frame whose length is damaged, or that has lost bytes, swallows what follows. No clock can tell it from a large frame on
+ * a narrow link, so the reader pings: the pong is written behind a whole frame, and shows up inside a broken one.
  */
 final class PeerConnection extends FrameReader {
     private final TcpTransport transport;
@@ -36,9 +41,8 @@ final class PeerConnection extends FrameReader {
     private Message.RowUpdate row;
     private boolean rowUnderWay;
     private boolean dirty;
-    private boolean heard;
     private boolean asked;
-    private long heardAt;
+    private final UnansweredPings pings = new UnansweredPings();
 
     PeerConnection(TcpTransport transport, Peer peer, Channel channel, Hello hello) {
         super(transport.options().frameBytesMax());
@@ -50,7 +54,6 @@ final class PeerConnection extends FrameReader {
         this.filter = new MessageFilter(version);
         this.peerEnsembleId = hello.ensembleId();
         this.remote = Sockets.remote(channel);
-        this.heardAt = transport.nanoTime();
     }
 
     MemberId member() {
@@ -113,6 +116,7 @@ final class PeerConnection extends FrameReader {
             end("it is not reading: " + queuedBytes() + " bytes are queued for it");
             return;
         }
+        pings.moved(frame.readableBytes());
         channel.write(frame, channel.voidPromise());
     }
 
@@ -170,7 +174,7 @@ final class PeerConnection extends FrameReader {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) throws Exception {
-        heard = true;
+        pings.moved(((ByteBuf) bytes).readableBytes());
         super.channelRead(ctx, bytes);
     }
 
@@ -195,8 +199,11 @@ final class PeerConnection extends FrameReader {
 
     private void onOwnFrame(int type, ByteBuffer frame) throws MalformedMessageException {
         switch (type) {
-            case Frames.PING -> sendNow(transport.frames().of(Frames.PONG));
-            case Frames.PONG -> peer.onPong(this);
+            case Frames.PING -> sendNow(marked(Frames.PONG));
+            case Frames.PONG -> {
+                pings.answered();
+                peer.onPong(this);
+            }
             case Frames.ENSEMBLE -> {
                 WireReader in = new WireReader(frame);
                 in.readByte("type");
@@ -226,20 +233,43 @@ final class PeerConnection extends FrameReader {
     }
 
     void ping() {
-        sendNow(transport.frames().of(Frames.PING));
+        pings.sent();
+        sendNow(marked(Frames.PING));
+    }
+
+    /** A ping or a pong. Clients cannot put the same bytes into a znode, because they do not know the random incarnations. */
+    private ByteBuf marked(int type) {
+        WireWriter fields = transport.frames().begin(type);
+        if (version >= ProtocolVersions.CHECKS_LINKS) {
+            fields.putLong(member.incarnation() ^ transport.self().incarnation());
+        }
+        return transport.frames().frame();
     }
 
     /** Called often; {@code sleptNanos} is what this process missed itself. */
     void checkSilence(long nowNanos, long sleptNanos, long silenceNanos) {
-        heardAt += sleptNanos;
-        if (heard) {
-            heard = false;
-            asked = false;
-            heardAt = nowNanos;
-        } else if (nowNanos - heardAt > silenceNanos) {
+        long silentNanos = silentNanos(nowNanos, sleptNanos);
+        asked &= silentNanos > 0;
+        if (silentNanos > silenceNanos) {
             end("nothing was received from it for " + silenceNanos / 1_000_000 + " ms");
-        } else if (!asked && nowNanos - heardAt > silenceNanos / 2) {
+        } else if (!asked && silentNanos > silenceNanos / 2) {
             asked = true;
+            ping();
+        }
+        if (!isOver()) {
+            checkFrames(nowNanos, sleptNanos, silenceNanos);
+        }
+    }
+
+    private void checkFrames(long nowNanos, long sleptNanos, long silenceNanos) {
+        boolean isWaiting = isAtSameFrame();
+        boolean peerChecks = version >= ProtocolVersions.CHECKS_LINKS;
+        // If both directions are broken, no pong comes, but the peer's pings do.
+        if (isWaiting && (hasSwallowed(marked(Frames.PONG)) || hasSwallowed(marked(Frames.PING)))) {
+            end("a frame from it was damaged on the way: its length covers the frames that follow");
+        } else if (!peerChecks && pings.isOverdue(nowNanos, sleptNanos, silenceNanos)) {
+            end("it still sends, but has stopped answering pings");
+        } else if (started && (isWaiting || !peerChecks && pings.isIdle())) {
             ping();
         }
     }

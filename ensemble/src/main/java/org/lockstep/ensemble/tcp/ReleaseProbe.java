@@ -12,10 +12,11 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.codec.ProtocolVersions;
 import org.lockstep.ensemble.core.MemberId;
@@ -41,14 +42,25 @@ public final class ReleaseProbe {
 
     /** What each of the {@code options.peers()} turns out to be, in their order. Blocks until all have answered. */
     public static List<Finding> ask(TcpOptions options) {
+        return dialAll(
+                options,
+                UUID.randomUUID(),
+                (channel, hello) -> CompletableFuture.completedFuture(judge(hello)),
+                why -> Finding.NO_OBSTACLE);
+    }
+
+    /** Greets all peers at once, as a process with this disk, and waits for what comes of each answer or failure. */
+    static <T> List<T> dialAll(
+            TcpOptions options,
+            UUID diskId,
+            BiFunction<Channel, Hello, CompletableFuture<T>> onAnswer,
+            Function<String, T> onFailure) {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try {
-            List<CompletableFuture<Optional<Hello>>> answers = options.peers().stream()
-                    .map(peer -> dial(group, options, peer))
+            List<CompletableFuture<T>> results = options.peers().stream()
+                    .map(peer -> dial(group, options, peer, diskId, new Answer<>(options, onAnswer, onFailure)))
                     .toList();
-            return answers.stream()
-                    .map(answer -> answer.join().map(ReleaseProbe::judge).orElse(Finding.NO_OBSTACLE))
-                    .toList();
+            return results.stream().map(CompletableFuture::join).toList();
         } finally {
             group.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
         }
@@ -62,8 +74,9 @@ public final class ReleaseProbe {
         return !isBlank && answer.oldest() < OLDEST_AT_LEVEL_7 ? Finding.LOWER_LEVEL : Finding.NO_OBSTACLE;
     }
 
-    private static CompletableFuture<Optional<Hello>> dial(EventLoopGroup group, TcpOptions options, PeerAddress peer) {
-        MemberId self = new MemberId(options.self().serverId(), UUID.randomUUID(), 1);
+    private static <T> CompletableFuture<T> dial(
+            EventLoopGroup group, TcpOptions options, PeerAddress peer, UUID diskId, Answer<T> answer) {
+        MemberId self = new MemberId(options.self().serverId(), diskId, 1);
         Hello hello = new Hello(
                 Hello.Kind.LIFELINE,
                 self,
@@ -74,7 +87,6 @@ public final class ReleaseProbe {
                 ProtocolVersions.OLDEST,
                 ProtocolVersions.NEWEST,
                 options.self());
-        Answer answer = new Answer(2 * options.handshakeMillis());
         new Bootstrap()
                 .group(group)
                 .channel(NioSocketChannel.class)
@@ -93,22 +105,29 @@ public final class ReleaseProbe {
                     if (connected.isSuccess()) {
                         connected.channel().writeAndFlush(Unpooled.wrappedBuffer(hello.encode()));
                     } else {
-                        answer.onLost("");
+                        answer.onLost(Sockets.reason(connected.cause()));
                     }
                 });
         return answer.result;
     }
 
-    private static final class Answer extends HelloReader {
-        final CompletableFuture<Optional<Hello>> result = new CompletableFuture<>();
+    private static final class Answer<T> extends HelloReader {
+        final CompletableFuture<T> result = new CompletableFuture<>();
+        private final BiFunction<Channel, Hello, CompletableFuture<T>> onAnswer;
+        private final Function<String, T> onFailure;
 
-        Answer(long timeoutMillis) {
-            super(timeoutMillis);
+        Answer(
+                TcpOptions options,
+                BiFunction<Channel, Hello, CompletableFuture<T>> onAnswer,
+                Function<String, T> onFailure) {
+            super(2 * options.handshakeMillis());
+            this.onAnswer = onAnswer;
+            this.onFailure = onFailure;
         }
 
         @Override
         void onHello(Channel channel, Hello hello) {
-            result.complete(Optional.of(hello));
+            onAnswer.apply(channel, hello).thenAccept(result::complete);
         }
 
         @Override
@@ -118,7 +137,7 @@ public final class ReleaseProbe {
 
         @Override
         void onLost(String why) {
-            result.complete(Optional.empty());
+            result.complete(onFailure.apply(why));
         }
     }
 }

@@ -57,7 +57,7 @@ public record TcpOptions(PeerAddress self, List<PeerAddress> peers, boolean list
                 null, List.of(), PeerFilter.NONE);
     }
 
-    TcpOptions withPeers(List<PeerAddress> others) {
+    public TcpOptions withPeers(List<PeerAddress> others) {
         return new TcpOptions(self, others, listenOnAllIps, frameBytesMax, queueBytesMax, handshakeMillis, silenceMillis, probeMillis,
                 lookup, security, elsewhere, filter);
     }

@@ -380,16 +380,21 @@ public final class TcpTransport implements Transport {
             channel.close();
             return;
         }
+        admit(channel);
+        if (options.security() != null) {
+            options.security().guardArrival(channel);
+        }
+        channel.pipeline().addLast(new Arrival(this));
+    }
+
+    /** Counts a connection that belongs to no peer. */
+    private void admit(Channel channel) {
         Channel displaced = arrivals.add(channel);
         if (displaced != null) {
             rareLog.warn("displaced", "Closed the connection from " + Sockets.remote(displaced) + " to the peer port: more than "
                     + Arrivals.MAX + " have not completed the handshake. Allow only the other servers to reach this port");
             displaced.close();
         }
-        if (options.security() != null) {
-            options.security().guardArrival(channel);
-        }
-        channel.pipeline().addLast(new Arrival(this));
     }
 
     /** Somebody has said who he is. */
@@ -417,6 +422,10 @@ public final class TcpTransport implements Transport {
         } else if (hello.peerId() != self.serverId()) {
             refuse(channel, Refusal.WRONG_SERVER, "server " + id + " tried to connect to server " + hello.peerId()
                     + " but reached server " + self.serverId());
+        } else if (LinkProbe.isAskedBy(hello)) {
+            welcome(channel, hello);
+            admit(channel);
+            LinkProbe.echo(channel, reader);
         } else if (hello.kind() == Hello.Kind.BULK) {
             acceptBulk(channel, reader, hello);
         } else if (hello.kind() == Hello.Kind.CALLBACK) {
@@ -436,7 +445,7 @@ public final class TcpTransport implements Transport {
     private PeerAddress claimedAddress(Channel channel, Hello hello) {
         Peer known = peers.get(hello.member().serverId());
         PeerAddress knownAddress = known == null ? null : known.address();
-        boolean connectsAsGuest = hello.kind() == Hello.Kind.ORDER && (known == null || known.isGuest());
+        boolean connectsAsGuest = (hello.kind() == Hello.Kind.ORDER || LinkProbe.isAskedBy(hello)) && (known == null || known.isGuest());
         return connectsAsGuest ? AnnouncedAddress.of(hello, channel).orElse(knownAddress) : knownAddress;
     }
 
@@ -535,8 +544,8 @@ public final class TcpTransport implements Transport {
         // Who slept himself cannot say that others were silent.
         long slept = gap > silence / 4 ? gap : 0;
         for (Peer peer : peerList) {
-            if (peer.current() != null && !closed) {
-                peer.current().checkSilence(now, slept, silence);
+            if (!closed) {
+                peer.checkSilence(now, slept, silence);
             }
             peer.keepLifeline();
         }

@@ -13,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.lockstep.state.migration.Transactions;
+import org.lockstep.wire.IoErrors;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.MalformedRecordException;
 import org.lockstep.wire.OpCode;
@@ -52,6 +53,7 @@ final class Learner implements Closeable {
     private long epoch;
     private volatile long zxid;
     private volatile long heardNanos = System.nanoTime();
+    private volatile String failure;
     private long zxidOfTree;
     private ZooKeeperTree tree;
     private Transactions fuzzy;
@@ -154,7 +156,9 @@ final class Learner implements Closeable {
                 take(QuorumPacket.read(in));
             }
         } catch (IOException e) {
-            // Its end, or this one's: whoever reads the queue finds a new leader.
+            // Its end, or this one's: whoever reads the queue finds a new leader. A packet whose length is damaged ends here too,
+            // because the leader drops an observer that answers no ping for syncLimit ticks.
+            failure = socket.isClosed() ? null : IoErrors.reason(e);
         } finally {
             close();
             received.add(END);
@@ -229,6 +233,11 @@ final class Learner implements Closeable {
     /** The last transaction that has come. Likewise. */
     long lastZxid() {
         return zxid;
+    }
+
+    /** Why the connection has ended; null if it has not, or if this side has closed it. */
+    String failure() {
+        return failure;
     }
 
     long epoch() {

@@ -93,6 +93,9 @@ final class LiveCopy implements Runnable {
                 }
                 whole = true;
                 follow(joined, tree == null ? status.zxid() : joined.zxidOfTree());
+                if (joined.failure() != null) {
+                    out.accept("Lost the connection to the old ensemble's leader: " + joined.failure());
+                }
             } catch (Learner.TruncatedException e) {
                 if (++truncations < TRUNCATIONS_MAX) {
                     MigrationLink.pause(); // a leader tells its observers first, and may for a moment know less than they do
