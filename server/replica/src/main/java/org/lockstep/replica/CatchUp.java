@@ -133,6 +133,7 @@ final class CatchUp implements SmallerStateCopy.Transfers {
     void tick(boolean servesClients) {
         pacing.tick();
         if (current.isRunning()) {
+            current.catchUpProgress().tick(current.core().status().role(), states == null ? 0 : states.copyBytes());
             reports.tick(servesClients, current.core().status().isVoterFarBehind(), resources::otherServerIds);
         }
     }
@@ -140,6 +141,7 @@ final class CatchUp implements SmallerStateCopy.Transfers {
     void applied(Slot slot, boolean inView) {
         pacing.applied(slot.payload().length);
         if (!inView) {
+            current.catchUpProgress().onApplied();
             reports.tookIn(slot.payload().length);
             if (!resources.isObserver()) {
                 current.followed().add(slot);

@@ -6,6 +6,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.member.EnsembleMember;
+import org.lockstep.replica.catchup.CatchUpProgress;
 import org.lockstep.replica.catchup.FollowedCopy;
 import org.lockstep.replica.view.FreshReads;
 import org.lockstep.replica.view.RunningCore;
@@ -16,11 +17,17 @@ import org.lockstep.replica.view.RunningCore;
  */
 @NullMarked
 final class CurrentIncarnation implements RunningCore, FreshReads.Lease {
+    private final CatchUpProgress catchUpProgress = new CatchUpProgress();
     private @Nullable Incarnation incarnation;
     private boolean stopping;
 
     void set(Incarnation next) {
         incarnation = next;
+    }
+
+    /** Outlives an incarnation, because a failed attempt may end with a new one. */
+    CatchUpProgress catchUpProgress() {
+        return catchUpProgress;
     }
 
     boolean exists() {

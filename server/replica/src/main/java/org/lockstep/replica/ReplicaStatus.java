@@ -71,7 +71,7 @@ public final class ReplicaStatus {
         boolean coreKnows = !role.equals(Role.STARTING)
                 && role.equals(current.core().status().role());
         String cause = coreKnows ? current.core().cause() : view.roleCause();
-        return new RoleReport(role.label(), cause, role.nextStep(), role.servesClients());
+        return current.catchUpProgress().report(role, cause);
     }
 
     /** The view that this server is a member of, as far as it has begun here. */

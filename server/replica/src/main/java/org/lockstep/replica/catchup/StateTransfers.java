@@ -58,6 +58,7 @@ public final class StateTransfers {
     private Effect.FetchState fetching;
     private BooleanSupplier isFetchNeeded;
     private long copiesBegun;
+    private long copyBytes;
     private long giveUpNanos = FIRST_GIVE_UP_NANOS;
     private boolean arriving;
     private boolean over;
@@ -84,7 +85,10 @@ public final class StateTransfers {
         this.loop = loop;
         this.copies = copies;
         this.holds = holds;
-        this.received = received;
+        this.received = bytes -> {
+            copyBytes += bytes;
+            received.accept(bytes);
+        };
         this.notFetched = notFetched;
         this.lostWrites = lostWrites;
         this.taken = taken;
@@ -149,6 +153,11 @@ public final class StateTransfers {
         }
     }
 
+    /** How much of the copy that is asked for has arrived. */
+    public long copyBytes() {
+        return fetching == null ? 0 : copyBytes;
+    }
+
     /** What was asked for is not needed any more. */
     void stop() {
         fetching = null;
@@ -194,6 +203,7 @@ public final class StateTransfers {
         LOG.info("Copying the state of server {}", from.serverId());
         arriving = true;
         long number = ++copiesBegun;
+        copyBytes = 0;
         receiver = new StateReceiver(loop, mover, header -> copies.importState(header, featureLevel), stream, received,
                 (mark, lost, lackOfSpace) -> {
                     boolean isWanted = !over && fetching == asked && isFetchNeeded.getAsBoolean();
