@@ -39,7 +39,7 @@ class EnsembleCutOffTest {
     private static final int ADMIN_PORT = FreePorts.next();
 
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
-    private static final String NEXT_STEP = "If the missing voters are running, check the network";
+    private static final String NEXT_STEP = "If the missing voters are running, lockstep doctor tests";
 
     @RegisterExtension
     static final EnsembleExtension ENSEMBLE = new EnsembleExtension(0, options -> {

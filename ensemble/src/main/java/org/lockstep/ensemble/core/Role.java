@@ -95,7 +95,7 @@ public sealed interface Role {
 
         @Override
         public String nextStep() {
-            return "Keep it running. If this lasts, check its disk and network.";
+            return "Keep it running. It says so if it stops making progress.";
         }
     }
 

@@ -28,9 +28,10 @@ public enum WaitReason {
         return switch (this) {
             case STARTING -> "";
             case FIRST_VIEW ->
-                "If the missing voters are running, check the network to their peer ports. Otherwise start them.";
+                "If the missing voters are running, lockstep doctor tests the connections to them."
+                        + " Otherwise start them.";
             case NO_MAJORITY, CUT_OFF ->
-                "If the missing voters are running, check the network to their peer ports."
+                "If the missing voters are running, lockstep doctor tests the connections to them."
                         + " Otherwise start them with their data."
                         + " If a majority of the disks is lost for good, see docs/tasks/recovery.md.";
             case NO_VIEW -> "If this lasts, start any missing voter, and check the voters' disks and logs.";

@@ -2,6 +2,7 @@ package org.lockstep.server;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.directory.DataDirectory;
@@ -22,13 +23,13 @@ import org.slf4j.LoggerFactory;
  * such a peer here is still safe: it connects to no older release, and lives in no view of a lower level.
  */
 @NullMarked
-final class UpgradeCheck {
+public final class UpgradeCheck {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeCheck.class);
 
     private UpgradeCheck() {}
 
     /** Why this server must not start now, with the remedy. Changes nothing. */
-    static Optional<String> refusal(ServerConfig config) throws ConfigException {
+    public static Optional<String> refusal(ServerConfig config) throws ConfigException {
         int level = FeatureLevelMark.read(config.dataDir());
         EnsembleConfig ensemble = config.ensemble();
         // No release before 0.9.0 knows level 8.
@@ -37,7 +38,7 @@ final class UpgradeCheck {
                 || !DataDirectory.exists(config.dataDir())) {
             return Optional.empty();
         }
-        List<Finding> findings = probe(config);
+        List<Finding> findings = probe(config, ReleaseProbe::ask);
         List<Integer> older = serversWith(Finding.OLDER_RELEASE, findings, ensemble);
         List<Integer> lower = serversWith(Finding.LOWER_LEVEL, findings, ensemble);
         // Beside data that needs no change, such peers are merely behind, unless they are the ensemble.
@@ -66,14 +67,15 @@ final class UpgradeCheck {
                 + " previous release again. " + SharedSettings.UPGRADE_ADVICE);
     }
 
-    private static List<Finding> probe(ServerConfig config) throws ConfigException {
+    /** Runs a probe of the peers, with the keys and logins that this server would dial them with. */
+    public static <T> T probe(ServerConfig config, Function<TcpOptions, T> probe) throws ConfigException {
         Closer closer = new Closer();
         try {
             EnsembleConfig ensemble = config.ensemble();
-            return ReleaseProbe.ask(TcpOptions.of(ensemble.self().peerAddress(), ensemble.peers())
+            return probe.apply(TcpOptions.of(ensemble.self().peerAddress(), ensemble.peers())
                     .withSecurity(new Credentials(config, new Surfaces()::ask, closer).openPeerSecurity()));
         } finally {
-            closer.closeAll(e -> LOG.debug("Cannot release the credentials of the upgrade check", e));
+            closer.closeAll(e -> LOG.debug("Cannot release the credentials of a probe", e));
         }
     }
 

@@ -132,7 +132,8 @@ final class MembershipWatch implements AutoCloseable {
                     view.voters().stream().map(Voter::serverId).toList(),
                     advice != null
                             ? advice
-                            : "If they are running, check the network. Otherwise start them with their data. "
+                            : "If they are running, lockstep doctor tests the connections to them."
+                                    + " Otherwise start them with their data. "
                                     + LAST_RESORT);
         }
     }

@@ -2,6 +2,7 @@ package org.lockstep.server.doctor;
 
 import java.io.PrintStream;
 import org.lockstep.rdma.verbs.RdmaDevices;
+import org.lockstep.server.UpgradeCheck;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.storage.DirectoryHazards;
@@ -11,6 +12,7 @@ public final class Doctor {
     private Doctor() {}
 
     public static void main(String[] arguments) {
+        System.setProperty("lockstep.log.level", "OFF"); // the server's classes would log between the report's lines
         System.exit(examine(System.out, arguments) ? 0 : 1);
     }
 
@@ -24,18 +26,19 @@ public final class Doctor {
                 report.warn("configuration", "fsyncPolicy=" + config.fsyncPolicy().key()
                         + ": a power loss can lose acknowledged writes; to prevent that, set fsyncPolicy=durable and remove any forceSync");
             }
-            HostCheck.run(config, report);
-            RoleCheck.run(config, report); // before the check that a hung disk would block
-            DiskCheck.run(config, report);
-            QuarantineCheck.run(config, report);
-            DirectoryHazards.of(config).forEach(line -> report.warn("installation", line));
-            TakeoverCheck.run(config, report);
-            MembershipCheck.run(config, report);
-            PortCheck.run(config, report);
-            PeerCheck.run(config, report);
-            RdmaCheck.run(config, RdmaDevices.ofThisMachine(), report);
-            CertificateCheck.run(config, report);
-            MachineCheck.run(report);
+            report.attempt("libraries", () -> HostCheck.run(config, report));
+            report.attempt("role", () -> RoleCheck.run(config, report)); // before the check that a hung disk would block
+            report.attempt("disk", () -> DiskCheck.run(config, report));
+            report.attempt("data", () -> QuarantineCheck.run(config, report));
+            report.attempt("installation", () -> DirectoryHazards.of(config).forEach(line -> report.warn("installation", line)));
+            report.attempt("version-2", () -> TakeoverCheck.run(config, report));
+            report.attempt("membership", () -> MembershipCheck.run(config, report));
+            report.attempt("ports", () -> PortCheck.run(config, report));
+            report.attempt("other servers", () -> PeerCheck.run(config, report));
+            report.attempt("upgrade", () -> UpgradeCheck.refusal(config).ifPresent(why -> report.fail("upgrade", why)));
+            report.attempt("RDMA device", () -> RdmaCheck.run(config, RdmaDevices.ofThisMachine(), report));
+            report.attempt("TLS", () -> CertificateCheck.run(config, report));
+            report.attempt("limits", () -> MachineCheck.run(report));
         } catch (ConfigException e) {
             e.getMessage().lines().forEach(line -> report.fail("configuration", line));
         }

@@ -70,7 +70,7 @@ final class HostCheck {
             report.warn(
                     "libraries",
                     "Netty's epoll cannot be loaded, and RDMA and systemd's Type=notify need it: "
-                            + Epoll.unavailabilityCause());
+                            + Report.reason(Epoll.unavailabilityCause()));
         }
     }
 }

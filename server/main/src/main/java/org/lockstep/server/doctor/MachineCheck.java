@@ -54,7 +54,7 @@ final class MachineCheck {
         switch (answer) {
             case "yes" -> report.ok("clock", "synchronized by NTP");
             case "no" -> report.warn("clock", "not synchronized, so znode timestamps and TTL expiry may be wrong; enable NTP");
-            default -> report.ok("clock", "not checked: timedatectl is not available");
+            default -> report.ok("clock", "not checked: timedatectl gave no answer");
         }
     }
 }

@@ -49,7 +49,7 @@ final class MembershipCheck {
                 check.checkFirstStart();
             }
         } catch (IOException | DataDirectoryException e) {
-            report.warn(SUBJECT, "cannot check " + config.dataDir() + ": " + e.getMessage());
+            report.warn(SUBJECT, "cannot check " + config.dataDir() + ": " + Report.reason(e));
         }
     }
 
@@ -88,7 +88,7 @@ final class MembershipCheck {
         try {
             members = file.read();
         } catch (IOException e) {
-            report.warn(SUBJECT, file.path() + " will be ignored: " + e.getMessage());
+            report.warn(SUBJECT, file.path() + " will be ignored: " + Report.reason(e));
             return;
         }
         if (members == null) {

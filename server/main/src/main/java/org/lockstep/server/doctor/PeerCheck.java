@@ -4,15 +4,21 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.lockstep.ensemble.core.PeerAddress;
+import org.lockstep.ensemble.tcp.LinkProbe;
 import org.lockstep.ensemble.tcp.LoopbackListener;
+import org.lockstep.server.UpgradeCheck;
+import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.EnsembleServer;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.wire.ClientText;
 
 /** Whether the other servers of an ensemble can be reached from here, and can reach this one. */
 final class PeerCheck {
@@ -22,7 +28,7 @@ final class PeerCheck {
 
     private PeerCheck() {}
 
-    static void run(ServerConfig config, Report report) {
+    static void run(ServerConfig config, Report report) throws ConfigException {
         loopbackListener(config.ensemble()).ifPresent(own -> report.warn("other servers", own.warning()));
         Map<Integer, Long> roundTripMillis = new TreeMap<>();
         for (EnsembleServer server : config.ensemble().servers()) {
@@ -30,7 +36,26 @@ final class PeerCheck {
                 look(server, report).ifPresent(millis -> roundTripMillis.put(server.id(), millis));
             }
         }
+        List<PeerAddress> reached = config.ensemble().peers().stream()
+                .filter(peer -> roundTripMillis.containsKey(peer.serverId())).toList();
         DistanceCheck.run(config.ensemble().myId(), config.ensemble().voterIds(), roundTripMillis, report);
+        if (!reached.isEmpty()) {
+            exchange(config, reached, report);
+        }
+    }
+
+    /** Only warns, because a peer that is stopping, or is still Apache ZooKeeper, does not keep this server from starting. */
+    private static void exchange(ServerConfig config, List<PeerAddress> peers, Report report) throws ConfigException {
+        List<LinkProbe.Result> results = UpgradeCheck.probe(config, options -> LinkProbe.run(options.withPeers(peers)));
+        for (int i = 0; i < peers.size(); i++) {
+            String name = "server " + peers.get(i).serverId() + " at " + peers.get(i);
+            String text = ClientText.inOneLine(results.get(i).text());
+            if (results.get(i).works()) {
+                report.ok("other servers", name + " is reachable: " + text);
+            } else {
+                report.warn("other servers", name + " accepts connections, but " + text);
+            }
+        }
     }
 
     static Optional<LoopbackListener> loopbackListener(EnsembleConfig ensemble) {
@@ -56,11 +81,9 @@ final class PeerCheck {
             return OptionalLong.empty();
         }
         try {
-            long millis = roundTripMillis(address);
-            report.ok("other servers", name + " is reachable");
-            return OptionalLong.of(millis);
+            return OptionalLong.of(roundTripMillis(address));
         } catch (IOException e) {
-            report.warn("other servers", name + " is not reachable (" + e.getMessage() + "): it is down or blocked by a firewall");
+            report.warn("other servers", name + " is not reachable (" + Report.reason(e) + ")");
             return OptionalLong.empty();
         }
     }

@@ -71,9 +71,9 @@ final class RdmaCheck {
             checkRoutes(RdmaTransport.tryDevices(options, peers.size()), peers, report);
         } catch (IOException e) {
             if (transport.kind() == TransportConfig.Kind.RDMA) {
-                report.fail("RDMA device", "the server cannot start with transport=rdma, because " + e.getMessage());
+                report.fail("RDMA device", "the server cannot start with transport=rdma, because " + Report.reason(e));
             } else {
-                report.warn("RDMA device", "the server will use TCP, because " + e.getMessage());
+                report.warn("RDMA device", "the server will use TCP, because " + Report.reason(e));
             }
         }
     }

@@ -1,6 +1,10 @@
 package org.lockstep.server.doctor;
 
+import java.io.IOException;
 import java.io.PrintStream;
+import java.util.Objects;
+import org.lockstep.server.config.ConfigException;
+import org.lockstep.wire.IoErrors;
 
 /** Prints a line for each thing that was looked at, and remembers how bad it is. */
 final class Report {
@@ -10,6 +14,29 @@ final class Report {
 
     Report(PrintStream out) {
         this.out = out;
+    }
+
+    interface Check {
+        void run() throws ConfigException;
+    }
+
+    /** Runs a check. One that cannot finish does not keep the others from running. */
+    void attempt(String subject, Check check) {
+        try {
+            check.run();
+        } catch (ConfigException | RuntimeException e) {
+            fail(subject, "the check failed: " + reason(e));
+        }
+    }
+
+    /** The error as a person would say it. A wrapper's message may be only its cause's class and message. */
+    static String reason(Throwable error) {
+        Throwable cause = error.getCause();
+        if (cause != null && (error.getMessage() == null || error.getMessage().equals(cause.toString()))) {
+            return reason(cause);
+        }
+        return error instanceof IOException io ? IoErrors.reason(io)
+                : Objects.requireNonNullElse(error.getMessage(), "no reason was given");
     }
 
     /** All is well. */

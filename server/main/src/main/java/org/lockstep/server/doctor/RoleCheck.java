@@ -59,7 +59,7 @@ final class RoleCheck {
                     SUBJECT,
                     process() + " is running, but does not listen on port "
                             + addresses.get(0).getPort()
-                            + ". It is starting or stopping, or was started with another port; see its log");
+                            + ". Its log says which port it has opened, if any");
         }
     }
 
@@ -74,12 +74,11 @@ final class RoleCheck {
                     SUBJECT,
                     process() + " is running, but has not answered on port " + address.getPort() + " within "
                             + TIMEOUT_MILLIS / 1000
-                            + " s. Check for a hung disk, a lack of memory or a paused container"
-                            + " (docs/tasks/troubleshooting.md#a-server-runs-but-does-not-answer)");
+                            + " s. See docs/tasks/troubleshooting.md#a-server-runs-but-does-not-answer");
         } catch (IOException | ConfigException e) {
             report.warn(
                     SUBJECT,
-                    "not checked, because the connection to port " + address.getPort() + " failed: " + e.getMessage());
+                    "not checked, because the connection to port " + address.getPort() + " failed: " + Report.reason(e));
         }
         return true;
     }

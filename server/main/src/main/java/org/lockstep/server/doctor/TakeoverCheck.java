@@ -25,7 +25,7 @@ final class TakeoverCheck {
                 reportPendingTakeover(config, report);
             }
         } catch (IOException | ZooKeeperDataException e) {
-            report.fail(SUBJECT, String.valueOf(e.getMessage()));
+            report.fail(SUBJECT, Report.reason(e));
         }
     }
 

@@ -225,11 +225,22 @@ class DoctorTest {
         Files.writeString(directory.resolve("data/myid"), "1");
         int silent = FreePorts.next();
         try (ServerSocket second = listen()) {
+            Thread.ofPlatform().daemon().start(() -> hangUpOnAll(second));
             String text = examine("server.1=127.0.0.1:" + FreePorts.next() + ":1", "server.2=127.0.0.1:" + second.getLocalPort() + ":1",
                     "server.3=127.0.0.1:" + silent + ":1");
             assertTrue(healthy, text);
-            assertSays(text, "ok +other servers +server 2 at .* is reachable");
+            assertSays(text, "warn +other servers +server 2 at .* accepts connections, but the handshake failed: .*");
             assertSays(text, "warn +other servers +server 3 at 127.0.0.1:" + silent + " is not reachable .*");
+        }
+    }
+
+    private static void hangUpOnAll(ServerSocket listener) {
+        try {
+            while (true) {
+                listener.accept().close();
+            }
+        } catch (IOException closed) {
+            // The test is over.
         }
     }
 
