@@ -7,6 +7,7 @@ import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.lockstep.server.admin.LateSnapshot;
 import org.lockstep.server.admin.MissingFiles;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.ConfigException;
@@ -104,6 +105,9 @@ final class RoleCheck {
         }
         if (!RoleText.field(srvr, MissingFiles.FIELD + ": ").isEmpty()) {
             report.warn("data", MissingFiles.warning("This server"));
+        }
+        if (!RoleText.field(srvr, LateSnapshot.FIELD + ": ").isEmpty()) {
+            report.warn("version-2", LateSnapshot.warning("This server"));
         }
         RoleText.parse(srvr).ifPresent(role -> {
             if (role.ready()) {

@@ -8,7 +8,7 @@ import org.lockstep.server.takeover.LeftoverZooKeeperFiles;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 
-/** Reports ZooKeeper's files in the data directory, which backup jobs may take for current data. */
+/** Reports files in {@code version-2} that keep the server from starting, or that it will take over. */
 @NullMarked
 final class TakeoverCheck {
     private static final String SUBJECT = "version-2";
@@ -20,7 +20,6 @@ final class TakeoverCheck {
         try {
             if (DataDirectory.exists(config.dataDir())) {
                 files.refusal().ifPresent(why -> report.fail(SUBJECT, why));
-                files.warning().ifPresent(warning -> report.warn(SUBJECT, warning));
             } else if (ZooKeeperData.isIn(config.dataDir(), config.dataLogDir())) {
                 reportPendingTakeover(config, report);
             }
@@ -30,10 +29,7 @@ final class TakeoverCheck {
     }
 
     private static void reportPendingTakeover(ServerConfig config, Report report) {
-        report.warn(
-                SUBJECT,
-                "this server has only ZooKeeper's data so far, so keep those files. Lockstep will never update them:"
-                        + " after the takeover, backup jobs must run lockstep backup");
+        report.ok(SUBJECT, "this server has only ZooKeeper's data so far, and will take it over");
         if (RunningServer.isUsing(config.dataDir())) {
             report.fail(
                     "role",
