@@ -181,11 +181,18 @@ groups:
           description: "At 100%, this server leaves the view, or all servers reject writes that add data. Enlarge the disk or delete znodes."
           runbook: docs/tasks/troubleshooting.md#a-disk-is-full
       - alert: DiskNearlyFull
-        expr: lockstep_disk_low > 0
+        expr: lockstep_disk_low > 0 unless lockstep_disk_shortage > 1
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full"
           description: "Either this server leaves the view, so that one more failure can stop all writes, or all servers reject writes that add data. Free up space or delete znodes."
+          runbook: docs/tasks/troubleshooting.md#a-disk-is-full
+      - alert: CheckpointsLackSpace
+        expr: lockstep_disk_shortage > 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has run out of {{ if eq $value 2.0 }}inodes{{ else }}quota{{ end }}"
+          description: "This server cannot write checkpoints. Soon it leaves the view, or all servers reject writes. Delete other programs' files, or raise the quota."
           runbook: docs/tasks/troubleshooting.md#a-disk-is-full
       - alert: DamagedFilesSetAside
         expr: lockstep_storage_set_aside > 0

@@ -393,6 +393,30 @@ tests:
               summary: "The disk of a is nearly full"
               description: "Either this server leaves the view, so that one more failure can stop all writes, or all servers reject writes that add data. Free up space or delete znodes."
               runbook: docs/tasks/troubleshooting.md#a-disk-is-full
+  - name: inodes and a quota run out
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_disk_low{job="zk", instance="a"}', values: 0x9 1x9}
+      - {series: 'lockstep_disk_shortage{job="zk", instance="a"}', values: 0x9 2x4 3x4}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: CheckpointsLackSpace, exp_alerts: []}
+      - {eval_time: 10m, alertname: DiskNearlyFull, exp_alerts: []}
+      - eval_time: 10m
+        alertname: CheckpointsLackSpace
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk, instance: a}
+            exp_annotations:
+              summary: "The disk of a has run out of inodes"
+              description: "This server cannot write checkpoints. Soon it leaves the view, or all servers reject writes. Delete other programs' files, or raise the quota."
+              runbook: docs/tasks/troubleshooting.md#a-disk-is-full
+      - eval_time: 16m
+        alertname: CheckpointsLackSpace
+        exp_alerts:
+          - exp_labels: {severity: critical, job: zk, instance: a}
+            exp_annotations:
+              summary: "The disk of a has run out of quota"
+              description: "This server cannot write checkpoints. Soon it leaves the view, or all servers reject writes. Delete other programs' files, or raise the quota."
+              runbook: docs/tasks/troubleshooting.md#a-disk-is-full
   - name: files are quarantined
     interval: 1m
     input_series:

@@ -149,6 +149,8 @@ final class Incarnations {
             }
             if (current.core().isOutvoted()) {
                 startOver("it is reinitializing, to move its data aside");
+            } else if (checkpoints.lacksSpace()) {
+                startOver("it is reinitializing from its last checkpoint, because it has no space for a new one");
             } else {
                 Incarnation next = create(found);
                 begin(next, resources.connect(next.core(), next));

@@ -29,6 +29,7 @@ import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.replica.intake.RequestOrder;
 import org.lockstep.replica.settings.ReplicaOptions;
 import org.lockstep.state.Checkpoint;
+import org.lockstep.state.StateDoesNotFitException;
 import org.lockstep.state.acl.Identities;
 import org.lockstep.state.sessions.SessionOwner;
 import org.lockstep.state.watches.Watcher;
@@ -235,6 +236,51 @@ class ReplicaScenariosTest {
         await(() -> !requests.isFull());
     }
 
+    @Test
+    void writesGoOnWithoutCheckpointsUntilMemoryRunsOut() {
+        checkpointBytes = 100_000;
+        start(1, 0);
+        createAndWait("/n", 1);
+        store.lacksSpace = true;
+        int writes = 0;
+        for (; !store.refusesWrites; writes++) {
+            assertFalse(server.replica().requests().isFull());
+            submit(OpCode.SET_DATA, new JuteWriter().writeString("/n0").writeBuffer(new byte[1000]).writeInt(-1));
+            awaitAnswers(1);
+        }
+        assertTrue(writes > 250, "only " + writes);
+        assertCheckpoints(0);
+
+        store.lacksSpace = false;
+        await(() -> store.checkpoints == 2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anExcludedServerRejoinsAndStopsWithoutACheckpoint(FsyncPolicy each) {
+        policy = each;
+        start(3, 0);
+        server.overrides.store = real -> {
+            store = new ObservedStore(real);
+            store.lacksSpace = true;
+            return store;
+        };
+        store.lacksSpace = true;
+        createAndWait("/before", 10);
+
+        server.standStill(3 * simulation.config().options().failureTimeoutNanos());
+        await(() -> !simulation.isWhole());
+        await(simulation::isWhole);
+        createAndWait("/after", 10);
+        long znodes = server.state().nodeCount();
+        stop();
+        server.start();
+
+        await(simulation::isWhole);
+        await(() -> server.state().nodeCount() == znodes);
+        assertCheckpoints(0);
+    }
+
     private void start(int voters, int observers) {
         simulation = new Simulation(SimConfig.scriptedWithSeed(SEED, voters, observers, policy, 0, SECOND), null);
         machines = IntStream.rangeClosed(1, voters + observers)
@@ -337,6 +383,8 @@ class ReplicaScenariosTest {
         private final CheckpointStore real;
         int checkpoints;
         long backlog;
+        boolean lacksSpace;
+        boolean refusesWrites;
 
         ObservedStore(CheckpointStore real) {
             this.real = real;
@@ -344,8 +392,16 @@ class ReplicaScenariosTest {
 
         @Override
         public void write(Checkpoint checkpoint) {
+            if (lacksSpace) {
+                throw new StateDoesNotFitException("no inodes left", checkpoint.mark(), false);
+            }
             real.write(checkpoint);
             checkpoints++;
+        }
+
+        @Override
+        public void refuseWrites() {
+            refusesWrites = true;
         }
 
         @Override

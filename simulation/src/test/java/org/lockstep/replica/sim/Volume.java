@@ -180,7 +180,8 @@ final class Volume implements WatchedDisk {
                     logFileBytes(),
                     STATE_FILE_SYSTEM.sharesSpaceWith(logFileSystem),
                     releasableBytes(),
-                    fullReserveFileBytes - reserveFileBytes);
+                    fullReserveFileBytes - reserveFileBytes,
+                    false);
         }
         if (measurement.level() != before) {
             levelListener.run();

@@ -2,7 +2,7 @@ package org.lockstep.state;
 
 import org.jspecify.annotations.NullMarked;
 
-/** The disk has too little space for another server's state. The message says how much is needed. */
+/** The disk has too little space for a checkpoint, or for another server's state. The message says what it lacks. */
 @NullMarked
 public final class StateDoesNotFitException extends RuntimeException {
     private static final long serialVersionUID = 1;

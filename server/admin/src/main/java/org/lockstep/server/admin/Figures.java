@@ -82,6 +82,8 @@ public final class Figures {
             Figure.metric("disk.budget.used.percent", Kind.GAUGE, "",
                     "How full the fuller volume is, counting the reserve; 100 when it is low"),
             Figure.metric("disk.low", Kind.GAUGE, "", "1 while this server's disk is [low](disks.md#low-disk-space)"),
+            Figure.metric("disk.shortage", Kind.GAUGE, "",
+                    "What [checkpoints lack](disks.md#no-inodes-or-a-quota): 1 for space, 2 for inodes, 3 for a quota; otherwise 0"),
             Figure.metric("memory.input.bytes", Kind.GAUGE, "bytes", "Memory for requests being received, and large unanswered ones"),
             Figure.metric("memory.input.limit.bytes", Kind.GAUGE, "bytes", "[Budget](settings.md#memory-budget) for input"),
             Figure.metric("memory.input.waiting", Kind.GAUGE, "connections", "Connections whose large request waits for memory"),

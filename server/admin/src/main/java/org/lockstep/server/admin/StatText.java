@@ -1,10 +1,12 @@
 package org.lockstep.server.admin;
 
+import com.codahale.metrics.Gauge;
 import io.netty.util.NetUtil;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.lockstep.ensemble.core.Role;
 import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.files.Shortage;
 import org.lockstep.frontend.stats.ConnectionFacts;
 import org.lockstep.frontend.stats.ServerStats;
 import org.lockstep.fsync.FsyncPolicy;
@@ -74,6 +76,10 @@ final class StatText {
         }
         if (server.isDiskLow()) {
             text.append("Disk: nearly full, here or at another server; what adds to the data is refused\n");
+        }
+        if (server.metrics().getMetrics().get(Shortage.GAUGE) instanceof Gauge<?> gauge && gauge.getValue() instanceof Integer code
+                && code > 0) {
+            text.append(Shortage.FIELD).append(": ").append(Shortage.values()[code - 1]).append('\n');
         }
         long missingFiles = MissingFiles.count(server);
         if (missingFiles > 0) {

@@ -13,7 +13,9 @@ import org.lockstep.directory.DataDirectory;
 import org.lockstep.files.DiskSpace;
 import org.lockstep.files.FileSystemId;
 import org.lockstep.files.FreeBytes;
+import org.lockstep.files.NoSpaceException;
 import org.lockstep.files.ReserveFile;
+import org.lockstep.files.Shortage;
 import org.lockstep.files.VolumeSizes;
 import org.lockstep.metrics.EventTag;
 import org.lockstep.metrics.Events;
@@ -62,6 +64,10 @@ public final class DiskRoom implements WatchedDisk, AutoCloseable {
     private volatile FlushWatch flushes;
     private volatile boolean written;
     private volatile Runnable levelListener = () -> {};
+    /** Why the last checkpoint has failed; null if it has not. */
+    private volatile Shortage shortage;
+    /** Whether the server can hold few more writes without a checkpoint. It counts only during a shortage. */
+    private volatile boolean refusesWrites;
     private long countedNanos;
 
     /**
@@ -88,7 +94,8 @@ public final class DiskRoom implements WatchedDisk, AutoCloseable {
         metrics.gauge(QuarantinedData.GAUGE, () -> () -> sizes.setAsideCount());
         metrics.gauge("disk.free.bytes", () -> () -> space.leastBytes());
         metrics.gauge("disk.budget.used.percent", () -> () -> usedPercent);
-        metrics.gauge("disk.low", () -> () -> isLow() ? 1 : 0);
+        metrics.gauge("disk.low", () -> () -> isLow() || shortage != null ? 1 : 0);
+        metrics.gauge(Shortage.GAUGE, () -> () -> shortage instanceof Shortage now ? now.ordinal() + 1 : 0);
         reserveKeeper = new ReserveKeeper(directories.stream().map(Path::getParent).toList(), reserveBytes,
                 directory -> claimedBytesIn(directory) + space.comfortableBytes());
         thread.setDaemon(true);
@@ -141,6 +148,28 @@ public final class DiskRoom implements WatchedDisk, AutoCloseable {
     public void noteWrite() {
         if (!written) {
             written = true;
+        }
+    }
+
+    /** @param lack null if the checkpoint was written */
+    void checkpointEnded(NoSpaceException lack) {
+        if (lack != null && lack.shortage != shortage) {
+            Events.error(LOG, EventTag.SPACE, "The disk has run out of {}, so no checkpoint can be written in {}. This server keeps "
+                    + "trying, and serves meanwhile (docs/tasks/troubleshooting.md#a-disk-is-full)", lack.shortage, data.path());
+        } else if (lack == null && shortage != null) {
+            Events.info(LOG, EventTag.SPACE, "Disk space has recovered: checkpoints are written again");
+        }
+        // Where one file cannot grow, the log cannot either, and that would stop the server.
+        refusesWrites = lack != null && (shortage != null && refusesWrites || lack.isWrite && isOneDisk);
+        shortage = lack == null ? null : lack.shortage;
+        measure();
+    }
+
+    /** Makes the level critical until a checkpoint is written. It does not wait for the disk. */
+    void refuseWrites() {
+        if (!refusesWrites) {
+            refusesWrites = true;
+            LockSupport.unpark(thread);
         }
     }
 
@@ -199,7 +228,8 @@ public final class DiskRoom implements WatchedDisk, AutoCloseable {
         }
         space = store.updateDiskSpace(FreeBytes.at(data.path()), FreeBytes.at(data.logPath()), reserve,
                 ephemerals.getAsInt(), Math.max(1, servers.getAsInt()));
-        DiskLevel level = space.isCritical() ? DiskLevel.CRITICAL : space.isLow() ? DiskLevel.LOW : DiskLevel.NORMAL;
+        boolean isCritical = space.isCritical() || shortage != null && refusesWrites;
+        DiskLevel level = isCritical ? DiskLevel.CRITICAL : space.isLow() ? DiskLevel.LOW : DiskLevel.NORMAL;
         long releasableBytes = 0;
         long releasedBytes = 0;
         for (Path directory : directories) {
@@ -208,7 +238,7 @@ public final class DiskRoom implements WatchedDisk, AutoCloseable {
             releasedBytes += file.missingBytes(reserveBytes.getAsLong());
         }
         freeSpace = new FreeSpace(level, space.leastBytes(), space.unclaimedBytes(), reserve, space.stateOnlyBytes(),
-                space.logOnlyBytes(), data.logFile().toFile().length(), isOneDisk, releasableBytes, releasedBytes);
+                space.logOnlyBytes(), data.logFile().toFile().length(), isOneDisk, releasableBytes, releasedBytes, shortage != null);
         usedPercent = volumes.usedPercent(space);
         logChange(before, space);
     }

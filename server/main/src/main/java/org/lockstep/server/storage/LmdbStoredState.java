@@ -96,7 +96,7 @@ public final class LmdbStoredState implements StoredState {
     public CheckpointStore checkpoints() {
         // The checkpoint thread reads the level without synchronization, but sees at least that of its checkpoint.
         StateMachine machine = Objects.requireNonNull(loaded);
-        return new StoredCheckpoints(store, () -> directory.markFeatureLevel(machine.featureLevel()), room()::measure);
+        return new StoredCheckpoints(store, () -> directory.markFeatureLevel(machine.featureLevel()), room());
     }
 
     @Override

@@ -1,21 +1,37 @@
 package org.lockstep.server.storage;
 
+import org.lockstep.files.NoSpaceException;
 import org.lockstep.replica.disk.CheckpointStore;
 import org.lockstep.state.Checkpoint;
+import org.lockstep.state.StateDoesNotFitException;
 import org.lockstep.store.StateStore;
 
 /**
  * The state on the disk, as the replica writes to it.
  *
  * @param markLevel marks the directory with the applied feature level, because an observer stores no view that would
- * @param measure measures the free space, which checkpoints and merges change faster than it is polled
+ * @param room measures the free space, which checkpoints and merges change faster than it is polled
  */
-record StoredCheckpoints(StateStore state, Runnable markLevel, Runnable measure) implements CheckpointStore {
+record StoredCheckpoints(StateStore state, Runnable markLevel, DiskRoom room) implements CheckpointStore {
     @Override
     public void write(Checkpoint checkpoint) {
-        markLevel.run();
-        state.writeWithoutMerging(checkpoint);
-        measure.run();
+        try {
+            markLevel.run();
+            state.writeWithoutMerging(checkpoint);
+        } catch (RuntimeException e) {
+            NoSpaceException lack = NoSpaceException.behind(e);
+            if (lack == null) {
+                throw e;
+            }
+            room.checkpointEnded(lack);
+            throw new StateDoesNotFitException("no " + lack.shortage + " left", checkpoint.mark(), false);
+        }
+        room.checkpointEnded(null);
+    }
+
+    @Override
+    public void refuseWrites() {
+        room.refuseWrites();
     }
 
     @Override
@@ -30,7 +46,7 @@ record StoredCheckpoints(StateStore state, Runnable markLevel, Runnable measure)
 
     @Override
     public void compact() {
-        measure.run();
+        room.measure();
         state.mergeStep();
     }
 

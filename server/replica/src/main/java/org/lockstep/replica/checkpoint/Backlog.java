@@ -115,6 +115,13 @@ public final class Backlog {
                 || diskNeedBytes() >= diskBudgetBytes();
     }
 
+    /** Writes that can be refused leave the last quarter of each limit to deletes, sessions and writes in flight. */
+    boolean isNearlyBehind() {
+        return checkpointer.unwrittenBytes() >= unwrittenBytesMax / 4 * 3
+                || state.changedBytes() + checkpointer.compactionBytes() >= changedBytesMax() / 4 * 3
+                || diskNeedBytes() >= diskBudgetBytes() / 4 * 3;
+    }
+
     /** A checkpoint begins when any backlog has reached half of its limit. */
     boolean needsCheckpoint() {
         return checkpointer.bytesSinceLast() > Math.min(options.checkpointBytes(), unwrittenBytesMax / 2)

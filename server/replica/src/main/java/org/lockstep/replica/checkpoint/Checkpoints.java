@@ -27,6 +27,7 @@ public final class Checkpoints {
 
     private final RunningCore current;
     private final StateMachine state;
+    private final CheckpointStore store;
     private final Applier applier;
     private final LogSide log;
     private final LogFlushes flushes;
@@ -59,6 +60,7 @@ public final class Checkpoints {
             FatalHandler fatal) {
         this.current = current;
         this.state = state;
+        this.store = store;
         this.applier = applier;
         this.log = log;
         this.flushes = flushes;
@@ -125,6 +127,14 @@ public final class Checkpoints {
         if (backlog.needsCheckpoint()) {
             tryBegin();
         }
+        if (lacksSpace() && backlog.isNearlyBehind()) {
+            store.refuseWrites();
+        }
+    }
+
+    /** Whether no checkpoint can be written at present. */
+    public boolean lacksSpace() {
+        return checkpointer.lacksSpace();
     }
 
     /** A time slice has ended in the middle of a slot. */
@@ -194,7 +204,7 @@ public final class Checkpoints {
         }
     }
 
-    /** Runs {@code then} when all that is applied is in a checkpoint. The log must be fsynced that far. */
+    /** Runs {@code then} when a checkpoint has all that is applied, or {@link #lacksSpace}. The log must be fsynced. */
     public void writeAll(Runnable then) {
         Position applied = applier.applied();
         logFlushed(applied);

@@ -5,7 +5,12 @@ import org.lockstep.state.Checkpoint;
 /** Where checkpoints go. On return the checkpoint is on the medium, whole. */
 @FunctionalInterface
 public interface CheckpointStore {
+    /** @throws org.lockstep.state.StateDoesNotFitException if nothing was stored, and the call may be repeated */
     void write(Checkpoint checkpoint);
+
+    /** Memory for unwritten changes is running out, so the disk counts as full until a write succeeds. On the main event loop. */
+    default void refuseWrites() {
+    }
 
     /** By how many updates {@link #compact} has fallen behind. Writers are slowed accordingly. On the main event loop. */
     default long compactionBacklog() {

@@ -8,6 +8,7 @@ import org.lockstep.ensemble.core.Position;
 import org.lockstep.replica.loop.FatalHandler;
 import org.lockstep.replica.loop.MainLoop;
 import org.lockstep.state.Checkpoint;
+import org.lockstep.state.StateDoesNotFitException;
 import org.lockstep.state.machine.StateMachine;
 
 /**
@@ -17,6 +18,8 @@ import org.lockstep.state.machine.StateMachine;
  * never behind the state. When it is written, the log's slots up to there are no longer needed.
  */
 public final class Checkpointer {
+    private static final long RETRY_MILLIS = 1000;
+
     private final MainLoop loop;
     private final StateMachine state;
     private final Supplier<byte[]> mark;
@@ -33,6 +36,7 @@ public final class Checkpointer {
     private boolean writing;
     private Runnable next;
     private boolean ending;
+    private boolean lacksSpace;
 
     public Checkpointer(MainLoop loop, StateMachine state, Supplier<byte[]> mark, CheckpointStore store, Consumer<Position> deleteBelow,
             Runnable done, FatalHandler fatal) {
@@ -95,13 +99,15 @@ public final class Checkpointer {
 
     /**
      * Has {@code then} run when the state on the medium stands at {@code applied}, where the state stands now. The log is flushed
-     * up to there, and nothing is applied meanwhile.
+     * up to there, and nothing is applied meanwhile. It also runs if the disk {@link #lacksSpace} for that.
      */
     public void bringTo(Position applied, Runnable then) {
         if (ending) {
             return;
         }
-        if (current == null) {
+        if (lacksSpace) {
+            then.run();
+        } else if (current == null) {
             begin(applied, applied);
             if (current == null) {
                 then.run();
@@ -117,6 +123,11 @@ public final class Checkpointer {
     /** Whether no checkpoint is under way. */
     public boolean isIdle() {
         return current == null;
+    }
+
+    /** Whether the checkpoint under way has not fitted on the disk so far. It is tried again until it does. */
+    public boolean lacksSpace() {
+        return lacksSpace;
     }
 
     /** Whether a checkpoint waits for the log to be flushed. */
@@ -138,10 +149,22 @@ public final class Checkpointer {
             try {
                 store.write(checkpoint);
                 loop.execute(this::written);
+            } catch (StateDoesNotFitException e) {
+                loop.execute(this::retryLater);
             } catch (Throwable e) {
                 fatal.onFatal("a checkpoint failed", e);
             }
         });
+    }
+
+    private void retryLater() {
+        lacksSpace = true;
+        loop.schedule(() -> {
+            if (!ending) {
+                write();
+            }
+        }, RETRY_MILLIS);
+        resumeOthers();
     }
 
     private void written() {
@@ -155,6 +178,11 @@ public final class Checkpointer {
         current = null;
         currentBytes = 0;
         writing = false;
+        lacksSpace = false;
+        resumeOthers();
+    }
+
+    private void resumeOthers() {
         compactor.resume();
         done.run();
         if (next != null) {
@@ -169,9 +197,13 @@ public final class Checkpointer {
      */
     public void writeLast(Position applied) {
         Checkpoint last = current == null ? state.freeze(mark.get()) : null;
-        if (last != null) {
-            store.write(last);
-            state.checkpointDone(last);
+        try {
+            if (last != null) {
+                store.write(last);
+                state.checkpointDone(last);
+            }
+        } catch (StateDoesNotFitException e) {
+            // As after a crash, the next start applies the log.
         }
     }
 

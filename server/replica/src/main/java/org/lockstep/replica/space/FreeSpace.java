@@ -14,6 +14,7 @@ import org.lockstep.state.sessions.DiskLevel;
  * @param isOneDisk whether the state and the log take their space from the same disk or pool
  * @param releasableBytes what the reserve file would give up for a catch-up
  * @param releasedBytes what that file lacks of its full size, for instance because a start has shrunk it
+ * @param checkpointsFail whether the disk refuses them, whatever it reports as free
  */
 @NullMarked
 public record FreeSpace(
@@ -26,9 +27,10 @@ public record FreeSpace(
         long logFileBytes,
         boolean isOneDisk,
         long releasableBytes,
-        long releasedBytes) {
+        long releasedBytes,
+        boolean checkpointsFail) {
     public static final FreeSpace UNLIMITED =
-            new FreeSpace(DiskLevel.NORMAL, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 0, 0, true, 0, 0);
+            new FreeSpace(DiskLevel.NORMAL, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 0, 0, true, 0, 0, false);
 
     private static final long VOTE_BYTES_MAX = 4 << 20;
 

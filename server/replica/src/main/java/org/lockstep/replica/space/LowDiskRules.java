@@ -82,7 +82,7 @@ final class LowDiskRules {
             return Announcement.LOW;
         }
         int reserves = before == Announcement.AMPLE ? AMPLE_RESERVES : AMPLE_RESERVES + 1;
-        return space.hasReserves(reserves) ? Announcement.AMPLE : Announcement.LIMITED;
+        return space.hasReserves(reserves) && !space.checkpointsFail() ? Announcement.AMPLE : Announcement.LIMITED;
     }
 
     private static Limit limit(DiskPlan before, DiskFacts facts) {

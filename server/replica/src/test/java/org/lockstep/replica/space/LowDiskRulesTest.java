@@ -39,6 +39,7 @@ class LowDiskRulesTest {
     private long logOnlyBytes;
     private boolean isOneDisk = true;
     private boolean isCritical;
+    private boolean checkpointsFail;
     private Place place = Place.MEMBER;
     private Service service = Service.SERVING;
     private Vote vote = Vote.HEARS_MAJORITY;
@@ -57,6 +58,13 @@ class LowDiskRulesTest {
         assertEquals(Announcement.LOW, withFree(LOW).announcement());
         assertEquals(Announcement.LIMITED, withFree(4 * RESERVE - 1).announcement());
         assertEquals(Announcement.AMPLE, withFree(4 * RESERVE).announcement());
+    }
+
+    @Test
+    void s1ADiskThatRefusesCheckpointsIsNotAmpleButLimitsNobodyYet() {
+        checkpointsFail = true;
+        assertEquals(Announcement.LIMITED, tick().announcement());
+        assertEquals(Limit.NOT_LOW, tick().limit());
     }
 
     @Test
@@ -365,6 +373,7 @@ class LowDiskRulesTest {
                 logFileBytes,
                 isOneDisk,
                 releasableBytes,
-                releasedBytes);
+                releasedBytes,
+                checkpointsFail);
     }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.cli.connect.Connector;
 import org.lockstep.ensemble.core.StandbyReason;
+import org.lockstep.files.Shortage;
 import org.lockstep.server.admin.LateSnapshot;
 import org.lockstep.server.admin.MissingFiles;
 import org.lockstep.server.admin.QuarantinedData;
@@ -161,6 +162,10 @@ public final class StatusReport {
         for (ServerStatus server : servers) {
             String name = Objects.toString(server.id(), server.address());
             server.role().filter(role -> !role.ready()).ifPresent(role -> lines.add(role.sentences("Server " + name)));
+            if (!server.field(Shortage.FIELD).isEmpty()) {
+                lines.add("Server " + name + " has run out of " + server.field(Shortage.FIELD)
+                        + ", and cannot write checkpoints: see docs/tasks/troubleshooting.md#a-disk-is-full.");
+            }
             if (!server.field(QuarantinedData.FIELD).isEmpty()) {
                 lines.add("Server " + name + " has quarantined data that was damaged or differed from the ensemble's:"
                         + " run lockstep doctor on its host.");
