@@ -49,6 +49,7 @@ import org.lockstep.store.StateFiles;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.common.ChunkReader;
 import org.lockstep.store.common.ReceivedState;
+import org.lockstep.store.table.Parity;
 
 /** The files of a data directory, as the real writers leave them, and the results of log entries. */
 class StorageFormatsTest {
@@ -248,6 +249,7 @@ class StorageFormatsTest {
     @Test
     void tablesOfFormat5() throws IOException {
         GoldenFile golden = GoldenFile.of("state-tables", 5);
+        GoldenFile redundancy = GoldenFile.of("state-redundancy", 11);
         try (DataDirectory directory = Samples.newDirectory(dataDir)) {
             golden.add("lockstep-5");
             Files.readAllLines(dataDir.resolve("lockstep-5")).forEach(golden::add);
@@ -256,10 +258,19 @@ class StorageFormatsTest {
                 state.writeWithoutMerging(new EveryKindOfChange());
             }
             for (Path file : StateFiles.list(directory)) {
-                addPages(golden, file.getFileName().toString(), Files.readAllBytes(file));
+                String name = file.getFileName().toString();
+                byte[] content = Files.readAllBytes(file);
+                if (file.equals(directory.manifestFile())) {
+                    addPages(redundancy, name, content);
+                    content = Arrays.copyOf(content, (content.length - 4096 - Integer.BYTES) / 2); // the first copy
+                } else {
+                    addPages(redundancy, name + Parity.SUFFIX, Files.readAllBytes(Parity.pathFor(file)));
+                }
+                addPages(golden, name, content);
             }
         }
         golden.verify();
+        redundancy.verify();
     }
 
     private void receiveSmallState(DataDirectory target) {

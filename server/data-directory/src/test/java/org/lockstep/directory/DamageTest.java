@@ -47,6 +47,7 @@ import org.lockstep.state.StateBase.Table;
 import org.lockstep.store.DamagedLengths;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.StoreFixtures;
+import org.lockstep.store.table.Parity;
 
 /** Files that are damaged, cut, foreign or missing: one clear line, nothing changed, never a wrong slot, never a dead JVM. */
 class DamageTest {
@@ -114,6 +115,7 @@ class DamageTest {
     @Test
     void aFlippedBitInASmallStateIsDetectedOrHarmless() throws Exception {
         fillState();
+        Files.delete(Parity.pathFor(largestTable()));
         flipBits(largestTable().getFileName().toString(), 800);
     }
 
@@ -213,6 +215,7 @@ class DamageTest {
             state.write(new StoreFixtures.MapCheckpoint("m").node("/a", StoreFixtures.node(1, data)).node("/b", StoreFixtures.node(2, null)));
         }
         Path table = largestTable();
+        Files.delete(Parity.pathFor(table));
         long offset = find(Files.readAllBytes(table), data) + 3;
         flip(table, offset);
         DataDirectoryException refusal = refusal();
@@ -231,6 +234,7 @@ class DamageTest {
             assertEquals(3, state.find("/a").version);
         }
         table = largestTable();
+        Files.delete(Parity.pathFor(table));
         flip(table, find(Files.readAllBytes(table), data) + 3);
         try (DataDirectory directory = openDirectory(dataDir);
                 StateStore state = StateStore.open(directory, new MetricRegistry())) {

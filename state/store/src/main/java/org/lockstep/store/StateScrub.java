@@ -114,6 +114,7 @@ public final class StateScrub implements AutoCloseable {
             long startNanos = System.nanoTime();
             ContentCheck.Result content = state.check(growthBytesMax.getAsLong(), this::isOpen);
             if (content != null) {
+                state.protect(this::isOpen);
                 completed(content, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos), isFirstCheck);
                 return true;
             }

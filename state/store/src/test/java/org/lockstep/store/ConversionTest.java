@@ -80,7 +80,7 @@ class ConversionTest {
     private List<String> filesBesideTables() throws IOException {
         try (Stream<Path> files = Files.list(directory.path())) {
             return files.map(file -> file.getFileName().toString())
-                    .filter(name -> !name.matches(".*\\.(table|values)"))
+                    .filter(name -> !name.matches(".*\\.(table|values|parity)"))
                     .sorted()
                     .toList();
         }

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.lockstep.store.table.Parity;
 
 /** Damages the tables that hold a server's state. */
 final class StateTables {
@@ -17,7 +18,7 @@ final class StateTables {
         ensemble.await("the tables", () -> Files.exists(ensemble.dataDir(id).resolve("lockstep-3/state.manifest")));
     }
 
-    /** Flips a bit of {@code data} in every table that has it. No merge may be running. */
+    /** Flips a bit of {@code data} in every table that has it, and deletes its parity. No merge may be running. */
     static void flip(Path dataDir, String data) throws IOException {
         boolean found = false;
         try (DirectoryStream<Path> tables = Files.newDirectoryStream(dataDir.resolve("lockstep-3"), "state.*.table")) {
@@ -25,6 +26,7 @@ final class StateTables {
                 int at = Files.readString(table, StandardCharsets.ISO_8859_1).indexOf(data);
                 if (at >= 0) {
                     found = true;
+                    Files.deleteIfExists(Parity.pathFor(table));
                     try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "rw")) {
                         file.seek(at);
                         file.write(data.charAt(0) ^ 0x40);

@@ -31,6 +31,9 @@ import org.lockstep.wire.MalformedRecordException;
  * <p>It has the text {@code LKTABLES}, the format number, these components in Jute's encoding, and a CRC32C of all
  * that. The format number also covers the tables and value files.
  *
+ * <p>The file has two such copies with 4 KiB between them, so that one damaged block cannot reach both, and ends with a
+ * CRC32C of everything. Older releases write one copy, and ignore what follows the first.
+ *
  * @param nextNumber above the number of every listed file
  */
 @NullMarked
@@ -47,6 +50,7 @@ record Manifest(
     private static final long MAGIC = 0x4c4b_5441_424c_4553L;
     private static final int FORMAT = 1;
     private static final int MAX_BYTES = 64 << 20;
+    private static final int GAP_BYTES = 4096;
 
     record RangeEntry(byte[] start, long sequence, Table.@Nullable Id table) {}
 
@@ -84,7 +88,10 @@ record Manifest(
             out.writeInt(each.file().checksum()).writeLong(each.liveBytes());
         }
         out.writeInt(Checksums.of(out.array(), 0, out.length()));
-        return out.toByteArray();
+        byte[] copy = out.toByteArray();
+        ByteBuffer file = ByteBuffer.allocate(2 * copy.length + GAP_BYTES + Integer.BYTES);
+        file.put(copy).put(new byte[GAP_BYTES]).put(copy);
+        return file.putInt(Checksums.of(file.array(), 0, file.position())).array();
     }
 
     private static void write(JuteWriter out, Table.Id id) {
@@ -103,16 +110,24 @@ record Manifest(
         } catch (IOException e) {
             throw DataDirectoryException.unusable("dataDir", file, "cannot read " + file, e);
         }
-        int length = bytes.length - Integer.BYTES;
-        if (length < Long.BYTES
-                || Checksums.of(bytes, 0, length) != ByteBuffer.wrap(bytes).getInt(length)) {
+        int copyBytes = (bytes.length - GAP_BYTES - Integer.BYTES) / 2;
+        int length = isSound(bytes, 0, bytes.length) ? bytes.length : copyBytes;
+        int offset = isSound(bytes, 0, length) ? 0 : copyBytes + GAP_BYTES;
+        if (!isSound(bytes, offset, length)) {
             throw MetaPages.damaged(file, "its checksum is wrong");
         }
         try {
-            return decode(new JuteReader().wrap(bytes, 0, length), file.resolveSibling(""));
+            return decode(new JuteReader().wrap(bytes, offset, length - Integer.BYTES), file.resolveSibling(""));
         } catch (MalformedRecordException e) {
             throw DirectoryFormat.otherVersion(file, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Whether these bytes end with their checksum. */
+    private static boolean isSound(byte[] bytes, int offset, int length) {
+        int checked = length - Integer.BYTES;
+        return checked >= Long.BYTES
+                && Checksums.of(bytes, offset, checked) == ByteBuffer.wrap(bytes).getInt(offset + checked);
     }
 
     private static Manifest decode(JuteReader in, Path directory) throws MalformedRecordException {

@@ -13,6 +13,7 @@ import org.lockstep.files.DataFiles;
 import org.lockstep.files.DurableFiles;
 import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.files.GuardedFiles;
+import org.lockstep.store.table.Parity;
 
 /** The tables and manifests in a data directory, as files. */
 @NullMarked
@@ -83,7 +84,7 @@ public final class TableFiles {
             DurableFiles.syncDirectory(parentOf(directory));
         }
         for (Path file : new TreeSet<>(files)) {
-            GuardedFiles.deleteIfExists(file);
+            delete(file);
         }
     }
 
@@ -105,9 +106,26 @@ public final class TableFiles {
         }
         for (Path file : list(directory)) {
             if (!used.contains(file)) {
-                GuardedFiles.deleteIfExists(file);
+                delete(file);
+            }
+        }
+        // A crash, a quarantine or an older release can leave the parity of a file that is gone.
+        for (String name : new TreeSet<>(parityNames(parentOf(directory)))) {
+            if (Files.notExists(parentOf(directory).resolve(name.replace(Parity.SUFFIX, "")))) {
+                GuardedFiles.deleteIfExists(parentOf(directory).resolve(name));
             }
         }
         return true;
+    }
+
+    private static List<String> parityNames(Path directory) {
+        String[] names = directory.toFile().list((_, name) -> name.endsWith(Parity.SUFFIX));
+        return names == null ? List.of() : List.of(names);
+    }
+
+    /** Deletes a table or value file, and its parity. */
+    static void delete(Path file) throws IOException {
+        GuardedFiles.deleteIfExists(file);
+        GuardedFiles.deleteIfExists(Parity.pathFor(file));
     }
 }

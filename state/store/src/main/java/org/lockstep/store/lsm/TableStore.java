@@ -35,6 +35,8 @@ import org.lockstep.store.common.StateTransferException;
 import org.lockstep.store.table.BlockSizes;
 import org.lockstep.store.table.Lookup;
 import org.lockstep.store.table.Pacing;
+import org.lockstep.store.table.Parity;
+import org.lockstep.store.table.StoredFile;
 import org.lockstep.store.table.Table;
 
 /**
@@ -356,6 +358,23 @@ public abstract class TableStore implements StateBase, AutoCloseable {
         } catch (CancellationException e) {
             return null;
         }
+    }
+
+    /** Renews the redundancy that is damaged, or that an older release has not written. It must follow a check. */
+    public void protect(BooleanSupplier isWanted) {
+        try (PinnedReader pinned = pin(Long.MAX_VALUE, false, CancellationException::new)) {
+            for (StoredFile file : pinned.version().files()) {
+                if (isWanted.getAsBoolean()) {
+                    pinned.read(version -> {
+                        Parity.ensure(file, background);
+                        return version;
+                    });
+                }
+            }
+        } catch (CancellationException e) {
+            // the next scrub does the rest
+        }
+        versions.renewManifest();
     }
 
     /** Checks the state now, and treats a wrong content digest as damage. */

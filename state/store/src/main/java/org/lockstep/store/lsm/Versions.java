@@ -18,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.files.DataDirectoryException;
+import org.lockstep.files.DurableFiles;
 import org.lockstep.files.FileRestorer;
 import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.LmdbEnv;
@@ -255,6 +256,25 @@ final class Versions implements AutoCloseable {
         }
     }
 
+    /** Writes the manifest again if it has a damaged copy, or only one. Any thread. */
+    void renewManifest() {
+        synchronized (manifestLock) {
+            Path file = manifest;
+            try {
+                if (file != null && storedLabel != null && Files.exists(file)) {
+                    detectOverwrite(file);
+                    byte[] content = Manifest.encode(diskId, names, storedNextNumber, stored);
+                    if (!Arrays.equals(Files.readAllBytes(file), content)) {
+                        DurableFiles.write(file, content);
+                        LOG.info("Rewrote {}, which had only one intact copy of its content", file);
+                    }
+                }
+            } catch (IOException e) {
+                LOG.warn("Cannot rewrite {}; the next checkpoint or scrub does: {}", file, e.toString());
+            }
+        }
+    }
+
     /** Writes back the current files that another program has deleted, if all of them fit. Any thread. */
     void restoreDeleted(FileRestorer restorer) {
         synchronized (restoreLock) {
@@ -409,7 +429,7 @@ final class Versions implements AutoCloseable {
                 .toList();
         for (StoredFile file : unused) {
             file.close();
-            GuardedFiles.deleteIfExists(file.path());
+            TableFiles.delete(file.path());
             files.remove(file);
         }
         usedBytes = bytesOf(files);
@@ -424,7 +444,7 @@ final class Versions implements AutoCloseable {
         Set<Path> known = files.stream().map(StoredFile::path).collect(Collectors.toSet());
         for (Path file : TableNames.list(names.directory())) {
             if (TableNames.generationOf(file) == names.generation() && !known.contains(file)) {
-                GuardedFiles.deleteIfExists(file);
+                TableFiles.delete(file);
             }
         }
     }

@@ -18,6 +18,7 @@ final class FileOutput implements AutoCloseable {
     private final Pacing pacing;
     private final FileChannel channel;
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+    private final Parity parity = new Parity();
     private long size;
     private int unsyncedBytes;
     private boolean finished;
@@ -56,6 +57,7 @@ final class FileOutput implements AutoCloseable {
 
     private void flush() throws IOException {
         buffer.flip();
+        parity.add(buffer.array(), buffer.limit());
         while (buffer.hasRemaining()) {
             channel.write(buffer);
         }
@@ -72,16 +74,18 @@ final class FileOutput implements AutoCloseable {
     }
 
     /**
-     * Makes the content durable, but not the file's name.
+     * Makes the content durable, but not the file's name or its {@link Parity}.
      *
+     * @param checksum the file's {@link StoredFile#checksum}
      * @return the content, from which the file can be restored if another program has deleted it meanwhile
      */
-    Mapping finish() throws IOException {
+    Mapping finish(int checksum) throws IOException {
         flush();
         channel.force(true);
         Mapping content = new Mapping(channel, size);
         channel.close();
         finished = true;
+        parity.write(path, checksum);
         return content;
     }
 

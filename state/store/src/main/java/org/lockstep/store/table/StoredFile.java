@@ -11,6 +11,9 @@ public interface StoredFile extends AutoCloseable {
 
     long bytes();
 
+    /** The checksum in the manifest. It covers every byte, directly or through an index. */
+    int checksum();
+
     /** Copies from the memory map, which outlives the file's name. Returns false if those bytes are not mapped. */
     boolean readMapped(long offset, byte[] into, int length);
 

@@ -50,7 +50,8 @@ public final class Table implements StoredFile {
     private byte[] readIndex() {
         byte[] bytes = new byte[id.indexBytes()];
         FileInput.read(this, id.bytes() - bytes.length, bytes, bytes.length, null);
-        if (Checksums.of(bytes) != id.indexChecksum()) {
+        if (Checksums.of(bytes) != id.indexChecksum()
+                && !Parity.reread(this, id.bytes() - bytes.length, bytes, id.indexChecksum())) {
             throw MetaPages.damaged(path, "the checksum of its index is wrong");
         }
         return bytes;
@@ -108,9 +109,14 @@ public final class Table implements StoredFile {
      * Only copies are verified: the file could change afterwards, and a failed read in a checksum would crash the JVM.
      */
     void verifyBlock(int block, byte[] copy, int offset) {
-        if (Checksums.of(copy, offset, index.blockBytes(block)) != index.checksums()[block]) {
+        if (Checksums.of(copy, offset, index.blockBytes(block)) == index.checksums()[block]) {
+            return;
+        }
+        byte[] repaired = new byte[index.blockBytes(block)];
+        if (!Parity.reread(this, index.blockStart(block), repaired, index.checksums()[block])) {
             throw MetaPages.damaged(path, "the checksum of the block at byte " + index.blockStart(block) + " is wrong");
         }
+        System.arraycopy(repaired, 0, copy, offset, repaired.length);
     }
 
     @Override
@@ -175,6 +181,11 @@ public final class Table implements StoredFile {
     @Override
     public long bytes() {
         return id.bytes();
+    }
+
+    @Override
+    public int checksum() {
+        return id.indexChecksum();
     }
 
     @Override

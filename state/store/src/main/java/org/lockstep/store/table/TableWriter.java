@@ -163,8 +163,8 @@ public final class TableWriter implements AutoCloseable {
                         filter)
                 .encode();
         out.write(index, 0, index.length);
-        Mapping mapping = out.finish();
         Table.Id id = new Table.Id(number, out.size(), index.length, Checksums.of(index));
+        Mapping mapping = out.finish(id.indexChecksum());
         return new Table(path, id, mapping);
     }
 

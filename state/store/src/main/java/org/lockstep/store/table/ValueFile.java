@@ -73,6 +73,7 @@ public final class ValueFile implements StoredFile {
         return dataBytes;
     }
 
+    @Override
     public int checksum() {
         return checksum;
     }
@@ -104,7 +105,11 @@ public final class ValueFile implements StoredFile {
             FileInput.read(this, offset, data, data.length, pacing);
         }
         if (!LargeValue.of(value.id(), data).equals(value)) {
-            throw MetaPages.damaged(path, "the checksum of the value at byte " + offset + " is wrong");
+            Parity.repair(this);
+            FileInput.read(this, offset, data, data.length, pacing);
+            if (!LargeValue.of(value.id(), data).equals(value)) {
+                throw MetaPages.damaged(path, "the checksum of the value at byte " + offset + " is wrong");
+            }
         }
         return data;
     }
@@ -133,6 +138,7 @@ public final class ValueFile implements StoredFile {
     }
 
     public List<Entry> entries() {
+        Parity.repair(this); // the headers have no checksums of their own
         List<Entry> entries = new ArrayList<>();
         byte[] head = new byte[HEADER_BYTES + Table.MAX_KEY_BYTES];
         try (FileInput input = new FileInput(this)) {
@@ -161,7 +167,7 @@ public final class ValueFile implements StoredFile {
         byte[] part = new byte[(int) Math.min(VERIFIED_BYTES, bytes - offset)];
         FileInput.read(this, offset, part, part.length, pacing);
         sum.update(part);
-        if (offset + part.length == bytes && (int) sum.getValue() != checksum) {
+        if (offset + part.length == bytes && (int) sum.getValue() != checksum && !Parity.repair(this)) {
             throw MetaPages.damaged(path, "its checksum is wrong");
         }
         return offset + part.length;

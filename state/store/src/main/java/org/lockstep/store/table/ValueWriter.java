@@ -48,7 +48,7 @@ public final class ValueWriter implements AutoCloseable {
 
     /** Completes and fsyncs the file. */
     public ValueFile finish() throws IOException {
-        Mapping mapping = out.finish();
+        Mapping mapping = out.finish((int) checksum.getValue());
         return new ValueFile(path, number, out.size(), (int) checksum.getValue(), mapping);
     }
 

@@ -51,6 +51,7 @@ import org.lockstep.store.StateFiles;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.common.ReceivedState;
 import org.lockstep.store.common.StateSnapshot;
+import org.lockstep.store.table.Parity;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
@@ -293,6 +294,10 @@ class SurvivorTest {
 
         Path table = tableWith("data of /a");
         byte[] state = Files.readAllBytes(table);
+        corrupt(table, "data of /a");
+        assertEquals(List.of(), replay().findings().problems(), "its parity repairs it");
+
+        Files.delete(Parity.pathFor(table));
         corrupt(table, "data of /a");
         Replayed rebuilt = replay();
         assertEquals(all, rebuilt.znodes(), "the log still reaches back to the beginning");
