@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskLog.class);
-    private static final String DISK_RECORD = "lockstep.disk";
+    static final String DISK_RECORD = "lockstep.disk";
     private static final int NOTE_EVERY_COMMITS = 32;
     private static final int DELETED_BYTES_PER_COMMIT = 4 << 20;
 

@@ -40,7 +40,7 @@ final class MemberRecords {
     private static final String BOOT = "member.boot";
     private static final String COPIED = "copy.end";
     private static final String STAGED = "staged.";
-    private static final String VIEWS = "view.";
+    static final String VIEWS = "view.";
 
     private final LmdbEnv env;
     private final RecordTable records;
@@ -65,6 +65,11 @@ final class MemberRecords {
     static Map<String, byte[]> founded(ViewRecord view, MemberId as, String bootId) {
         return Map.of(VIEW, RecordCodec.encode(view), WRITER, RecordCodec.encode(as), VIEWS + view.viewId(), RecordCodec.encode(view),
                 BOOT, bootId.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Whether the record of this name holds a decided view. */
+    static boolean isView(String name) {
+        return name.equals(VIEW) || name.startsWith(VIEWS);
     }
 
     private interface Decoder<T> {

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class OpenSegments implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OpenSegments.class);
-    private static final String RECORD = "lockstep.segments";
+    static final String RECORD = "lockstep.segments";
     /** Segments are opened only while the disk has room for this many more. */
     private static final int ROOM_IN_SEGMENTS = 64;
 

@@ -6,6 +6,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.lockstep.ensemble.core.Position;
@@ -112,6 +114,24 @@ final class TailFile implements AutoCloseable {
     /** One of the {@link Segments}, whose records are always whole pages. */
     static TailFile segment(Path file, FileChannel channel, long id, RecordBuffer buffer, ReuseRule rule) {
         return new TailFile(file, channel, id, true, buffer, rule, (int) PAGE_BYTES);
+    }
+
+    /** Opens a write-ahead file or segment only to {@link #read} the records that carry {@code id}. */
+    static TailFile forReading(Path file, FileChannel channel, long id) {
+        return new TailFile(file, channel, id, true, null, null);
+    }
+
+    /** The disk's id, and each one that a segment of that disk has used at the start of a page of this file. */
+    static Set<Long> idsIn(FileChannel channel, long shortDiskId) throws IOException {
+        Set<Long> ids = new TreeSet<>(Set.of(shortDiskId));
+        for (long at = 0; at < channel.size(); at += PAGE_BYTES) {
+            ByteBuffer head = ByteBuffer.allocate(HEADER_BYTES);
+            readFully(channel, head, at);
+            if ((head.getLong(16) - shortDiskId) >>> Integer.SIZE == 0) {
+                ids.add(head.getLong(16));
+            }
+        }
+        return ids;
     }
 
     /** The payload of the only slot in the segment's record at {@code offset}; null unless that record has this checksum. */

@@ -74,6 +74,7 @@ public final class ServerDirectories implements AutoCloseable {
             ownFiles.beginOpening();
             MissingVolume.refuse(lock.dataDir(), lock.dataLogDir());
         }
+        FormatRepair.run(directories.getFirst(), directories.getLast());
         try {
             runMark.check();
         } catch (IOException e) {

@@ -140,6 +140,7 @@ public final class StoppedDirectory implements AutoCloseable {
     public String diskId() throws IOException {
         DirectoryReplacement.refuseUnfinished(dataDir());
         DirectoryFormat.refuseOthers(dataDir());
+        FormatRepair.run(statePath(), separateLogPath);
         requireOwnLog();
         Path manifest = statePath().resolve(DataFiles.MANIFEST_FILE);
         boolean hasLostFormat = Files.notExists(statePath().resolve("FORMAT")) && Files.exists(manifest);

@@ -205,6 +205,18 @@ class DamageTest {
         }
     }
 
+    @Test
+    void aCommitThatFailsOnADamagedPageReportsDamage() throws IOException {
+        try (DataDirectory directory = openDirectory(dataDir); LmdbLog log = openLog(directory, FsyncPolicy.NO_SYNC);
+                RandomAccessFile file = new RandomAccessFile(file("log.mdb").toFile(), "rw")) {
+            log.secure(slots(1, 0, 7, 1000));
+            file.seek(MetaPages.read(file("log.mdb")).main.root() * 4096);
+            file.write(new byte[4096]);
+            String message = assertThrows(LogDamagedException.class, log::flushAll).getMessage();
+            assertTrue(message.contains("log.mdb is damaged: page"), message);
+        }
+    }
+
     /** A small state is checked when it is opened; in a large one a damaged node is found when it is read. */
     @Tag("slow")
     @Test

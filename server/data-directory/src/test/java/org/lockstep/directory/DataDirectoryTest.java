@@ -102,8 +102,8 @@ class DataDirectoryTest {
         openDirectory(temp).close();
         Path format = temp.resolve("lockstep-3/FORMAT");
         String written = Files.readString(format);
-        Files.writeString(format, written.replace("format 3", "format 7"));
-        assertTrue(refused(temp, Kind.FOREIGN_FORMAT).getMessage().contains("format 7"));
+        Files.writeString(format, written.replace("format 3", "format 9"));
+        assertTrue(refused(temp, Kind.FOREIGN_FORMAT).getMessage().contains("format 9"));
         Files.writeString(format, "");
         refused(temp, Kind.DAMAGED);
         Files.delete(format);

@@ -47,6 +47,9 @@ final class History {
     /** Whether that has returned, so that a restart must find the mark. */
     boolean isClosed;
 
+    /** Whether the log is damaged, so that each start rebuilds it. */
+    boolean rebuildsLog;
+
     History(ExpectedState blank) {
         state = blank;
     }

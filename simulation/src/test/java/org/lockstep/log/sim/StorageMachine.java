@@ -2,14 +2,17 @@ package org.lockstep.log.sim;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.sim.LevelPlan;
@@ -20,6 +23,8 @@ import org.lockstep.files.Shortage;
 
 /** A data directory on a {@link VolatileDisk}, on which one process after another recovers, works and crashes. */
 final class StorageMachine {
+    private static final int PAGE_BYTES = 4096;
+
     final Workload workload;
     final VolatileDisk disk;
     final Scheduler scheduler;
@@ -94,6 +99,38 @@ final class StorageMachine {
         if (history.received != null) {
             OldFormat.write(files.resolve("state.mdb.import"), diskId, history.received);
         }
+    }
+
+    /**
+     * Puts garbage into one page of each file whose name matches {@code glob}. It spares the pages that are empty, and
+     * those that may have the only record of a view.
+     */
+    void damageBlocks(String glob, long seed) throws IOException {
+        disk.fsyncAll();
+        Random places = new Random(seed * 0x9e3779b97f4a7c15L);
+        PathMatcher names = dataDir.getFileSystem().getPathMatcher("glob:" + glob);
+        for (Map.Entry<Path, byte[]> file : contents().entrySet()) {
+            byte[] content = file.getValue();
+            if (names.matches(file.getKey().getFileName())) {
+                int[] offsets = IntStream.iterate(0, at -> at < content.length, at -> at + PAGE_BYTES)
+                        .filter(at -> mayBeDamaged(Arrays.copyOfRange(content, at, at + PAGE_BYTES)))
+                        .toArray();
+                int offset = offsets[places.nextInt(offsets.length)];
+                for (int i = offset; i < Math.min(offset + PAGE_BYTES, content.length); i++) {
+                    content[i] = (byte) places.nextInt();
+                }
+                Files.write(file.getKey(), content);
+            }
+        }
+    }
+
+    private static boolean mayBeDamaged(byte[] page) {
+        return !Arrays.equals(page, new byte[PAGE_BYTES])
+                && !new String(page, StandardCharsets.ISO_8859_1).contains("member.view");
+    }
+
+    void setRebuildsLog(boolean value) {
+        history.rebuildsLog = value;
     }
 
     void deleteDirectory() {

@@ -2,6 +2,7 @@ package org.lockstep.log.sim;
 
 import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +29,7 @@ import org.lockstep.ensemble.core.Trim;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.log.order.LmdbLog;
+import org.lockstep.log.order.LogRebuild;
 import org.lockstep.log.order.TailMedium;
 import org.lockstep.log.sim.ExpectedLog.Promise;
 import org.lockstep.log.sim.Scheduler.Step;
@@ -99,6 +102,9 @@ final class StorageProcess implements TailMedium, AutoCloseable {
     private void open() {
         directory = directories.open(workload.options(), false, bootId);
         scheduler.shareMonitor(directory.heldFiles());
+        if (history.rebuildsLog) {
+            rebuildLog();
+        }
         log = LmdbLog.openMember(
                 directory, workload.configuredPolicy(), workload.options(), new MetricRegistry(), this);
         log.onFailure(scheduler::fail);
@@ -115,6 +121,16 @@ final class StorageProcess implements TailMedium, AutoCloseable {
         verifyViews();
         verifyClosingMark();
         history.log.keepOnly(found, isLazy() ? Promise.SURVIVES_KILL : Promise.SURVIVES_POWER_LOSS);
+    }
+
+    private void rebuildLog() {
+        history.deletable = history.state.position();
+        history.log.forgetUpTo(history.deletable);
+        try {
+            Violation.require(LogRebuild.repair(directory, history.deletable, Set.of()), "the log cannot be rebuilt");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Each view must continue the one before it in the log. */

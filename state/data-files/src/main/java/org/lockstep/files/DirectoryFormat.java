@@ -22,7 +22,12 @@ public final class DirectoryFormat {
 
     /** Writes the file FORMAT of a directory that is made for {@code diskId}. */
     public static void write(Path directory, String diskId) throws IOException {
-        DurableFiles.write(directory.resolve("FORMAT"), FORMAT_LINE + FORMAT + "\ndisk " + diskId + "\n");
+        DurableFiles.write(directory.resolve("FORMAT"), text(diskId));
+    }
+
+    /** What that file contains. */
+    public static String text(String diskId) {
+        return FORMAT_LINE + FORMAT + "\ndisk " + diskId + "\n";
     }
 
     /** The disk id that {@code directory} was made with. */

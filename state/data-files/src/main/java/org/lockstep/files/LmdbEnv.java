@@ -16,6 +16,7 @@ import org.lmdbjava.LmdbException;
 import org.lmdbjava.LmdbNativeException;
 import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
+import org.lockstep.ensemble.core.LogDamagedException;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.files.DataDirectoryException.Kind;
 import org.slf4j.Logger;
@@ -191,6 +192,8 @@ public final class LmdbEnv implements AutoCloseable {
             return true;
         } catch (Env.MapFullException e) {
             return false;
+        } catch (IndexOutOfBoundsException | LogFailedException e) {
+            throw Objects.requireNonNullElse(findDamage(), e);
         }
     }
 
@@ -224,7 +227,20 @@ public final class LmdbEnv implements AutoCloseable {
 
     /** The failure of a write or a flush: what, where, and what to do. */
     public LogFailedException failed(String doing, Throwable cause) {
-        return failed(file, doing, cause);
+        boolean isSystemError = cause instanceof LmdbNativeException.ConstantDerivedException;
+        LogDamagedException damage = isSystemError ? null : findDamage();
+        return damage != null ? damage : failed(file, doing, cause);
+    }
+
+    /** LMDB fails in many ways on a damaged page, some of which look like a full disk. Null if all pages are sound. */
+    private LogDamagedException findDamage() {
+        try {
+            TreeCheck.check(file);
+            return null;
+        } catch (DataDirectoryException e) {
+            return e.isDamage() ? new LogDamagedException(Damage.reason(e.getMessage())
+                    + "; check the disk, and start this server again: it repairs the log, or says what to do") : null;
+        }
     }
 
     /** As {@link #failed(String, Throwable)}, of any file. */

@@ -20,11 +20,11 @@ import org.lockstep.files.MetaPages.Tree;
  */
 public final class TreeCheck {
     private static final int FLAG_BRANCH = 1;
-    private static final int FLAG_LEAF = 2;
+    static final int FLAG_LEAF = 2;
     private static final int FLAG_OVERFLOW = 4;
-    private static final int NODE_BIG = 1;
+    static final int NODE_BIG = 1;
     private static final int NODE_TABLE = 2;
-    private static final int NODE_HEADER_BYTES = 8;
+    static final int NODE_HEADER_BYTES = 8;
     private static final int FREE_FLAG_INTEGER_KEY = 8;
     private static final int DEPTH_MAX = 32;
 

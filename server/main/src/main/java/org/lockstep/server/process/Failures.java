@@ -55,6 +55,7 @@ public final class Failures {
             };
         }
         if (failure instanceof LogDamagedException
+                || failure instanceof LogFailedException && failure.getCause() instanceof LogDamagedException
                 || failure instanceof StateDiffersException
                 || failure instanceof CondemnedException) {
             return ExitCode.DATA_DAMAGED;

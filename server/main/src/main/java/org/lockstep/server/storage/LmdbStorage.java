@@ -110,7 +110,7 @@ public final class LmdbStorage implements Storage {
     public MemberLog openLog(boolean hasPeers) {
         return hasPeers
                 ? LmdbLog.openMember(directory, config.fsyncPolicy(), OPTIONS, metrics)
-                : LmdbLog.open(directory, config.fsyncPolicy(), OPTIONS, metrics);
+                : LogRepair.open(directory, () -> LmdbLog.open(directory, config.fsyncPolicy(), OPTIONS, metrics));
     }
 
     /** Every use of the state begins here, so the data of an older release is converted before the first. */

@@ -269,7 +269,7 @@ public final class DeadlyRequests {
     }
 
     /** As {@link #lastApplied()}, from a {@code file} of any boot: a power loss can only make it older. The file may be missing. */
-    static Position lastApplied(Path file) throws IOException {
+    public static Position lastApplied(Path file) throws IOException {
         byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
         ByteBuffer copy = ByteBuffer.wrap(Arrays.copyOf(content, FILE_BYTES));
         return new DeadlyRequests(copy, copy.getLong(BOOT_AT), List.of(), List.of(), List.of(), false).lastApplied();

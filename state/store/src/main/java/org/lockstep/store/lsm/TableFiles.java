@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.DurableFiles;
@@ -63,6 +64,11 @@ public final class TableFiles {
     /** The disk id in {@code manifest}. */
     public static String diskIdIn(Path manifest) {
         return Manifest.read(manifest).diskId();
+    }
+
+    /** The mark of the last checkpoint in {@code manifest}; null before the first. */
+    public static byte @Nullable [] markIn(Path manifest) {
+        return Manifest.read(manifest).mark();
     }
 
     /** Empty if the manifest is missing or damaged. */
