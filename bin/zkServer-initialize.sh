@@ -15,7 +15,7 @@ Creates a server's data directories and its myid file, and makes it forget its p
 
   --configfile=FILE  the zoo.cfg that names the directories (default $ZOOCFG)
   --myid=N           this server's id in its server.N line
-  --force            reset a stopped server: delete its znodes, sessions and votes
+  --force            reset a stopped server: delete its znodes, sessions, snapshots and votes
   -h, --help         show this help
   --version          print the version
 TEXT
@@ -59,6 +59,17 @@ move_quarantined_data() {
     done
 }
 
+# Whether this version-2 has snapshots of Lockstep, whose header says so, and no data of ZooKeeper.
+has_only_own_snapshots() {
+    local file own=''
+    for file in "$1"/snapshot.* "$1"/log.* "$1"/*/log.*; do
+        [[ -e $file ]] || continue
+        [[ $file == "$1"/snapshot.* && $(head -c 10 "$file" | tail -c 2) == LS ]] || return 1
+        own=yes
+    done
+    [[ -n $own ]]
+}
+
 parse_arguments "$@"
 # The lines on standard output are ZooKeeper's, because playbooks match on them.
 [[ -e $ZOOCFG ]] || echo "Unable to find config file at $ZOOCFG"
@@ -73,14 +84,15 @@ for directory in "$data" "${log:-$data}"; do
         [[ -n $FORCE ]] || echo "ZooKeeper $([[ $directory == "$data" ]] && echo data || echo txnlog) directory already exists at" \
             "$directory (or use --force to force re-initialization)"
         # What ZooKeeper has written is never deleted here: it may be the only copy of what is to be taken over.
-        [[ -n $FORCE && $old != */version-2 ]] || die 1 "Error: data already exists in $old; choose another directory, or" \
-            "$([[ $old == */version-2 ]] && echo 'move it away' || echo 'use --force to delete it')."
+        [[ $old != */version-2 ]] || has_only_own_snapshots "$old" \
+            || die 1 "Error: data already exists in $old; choose another directory, or move it away."
+        [[ -n $FORCE ]] || die 1 "Error: data already exists in $old; choose another directory, or use --force to delete it."
     done
 done
 if [[ -n $FORCE ]]; then
     ! find_user_of "$data" || die 1 "Error: a server is using $data as process $PID; stop it first."
     echo "Force enabled, data/txnlog directories will be re-initialized"
-    rm -rf "$data"/lockstep-{[0-9],[1-9][0-9]} "$data/zookeeper-takeover" "${log:-$data}/lockstep-3" \
+    rm -rf "$data/version-2" "$data"/lockstep-{[0-9],[1-9][0-9]} "$data/zookeeper-takeover" "${log:-$data}/lockstep-3" \
         || die 1 "Error: cannot delete the old data in $data."
     move_quarantined_data "$data"
 fi

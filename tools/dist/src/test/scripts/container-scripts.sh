@@ -82,6 +82,9 @@ chart() {
     export ZK_SUPER_PASSWORD_FILE=/tmp/password
     mkdir /data/version-2
     [[ $(HOSTNAME=zk-2 bash /tmp/given/files/start.sh 2>&1 || echo "exit code $?") == *'no log/version-2'*'exit code 2' ]]
+    printf 'ZKSN\0\0\0\2LSbk' >/data/version-2/snapshot.1
+    HOSTNAME=zk-2 bash /tmp/given/files/start.sh >/dev/null
+    rm /data/version-2/snapshot.1
     mkdir /datalog/version-2
     HOSTNAME=zk-2 bash /tmp/given/files/start.sh >/dev/null
     expect "$digest"$'\n3' grep -hE '^(Digest|3$)' /conf/zoo.cfg /data/myid

@@ -7,8 +7,16 @@ join_key_and_certificate() {
     cmp -s /conf/keystore.new /conf/keystore.pem || mv /conf/keystore.new /conf/keystore.pem
 }
 
+# Lockstep's snapshots say so in their header, and need no log.
+has_own_snapshot() {
+    local file
+    for file in /data/version-2/snapshot.*; do
+        [[ -f $file && $(head -c 10 "$file" | tail -c 2) == LS ]] && return
+    done
+}
+
 # With fullnameOverride, the claim may be one that ZooKeeper's chart left. Importing its snapshot without its logs would lose writes.
-if [[ -d /data/version-2 && ! -d /datalog/version-2 && ! -d /data/lockstep-3 ]]; then
+if [[ -d /data/version-2 && ! -d /datalog/version-2 && ! -d /data/lockstep-3 ]] && ! has_own_snapshot; then
     echo "Error: this volume has ZooKeeper's data/version-2, but no log/version-2. To import it, create that directory" \
         "and move ZooKeeper's log.* files there. Otherwise use a new volume claim." >&2
     exit 2

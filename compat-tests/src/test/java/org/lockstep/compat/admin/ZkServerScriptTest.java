@@ -321,6 +321,13 @@ class ZkServerScriptTest {
         Path zooKeepers = Files.createDirectory(pidFile.resolveSibling("version-2"));
         assertEquals(1, initialize.run("--myid=5", "--force", file).code());
         assertTrue(Files.exists(zooKeepers));
+        Files.writeString(zooKeepers.resolve("snapshot.2"), "ZKSN\0\0\0\2LSst");
+        Path foreign = Files.writeString(zooKeepers.resolve("snapshot.1"), "ZKSN\0\0\0\2....");
+        assertEquals(1, initialize.run("--force", file).code());
+        Files.delete(foreign);
+        assertEquals(1, initialize.run(file).code());
+        assertEquals(0, initialize.run("--force", file).code());
+        assertFalse(Files.exists(zooKeepers), "or the server would start from its snapshot");
         assertTrue(initialize.run("--myid=99999999999999999999", file).err().contains("is not a server id"));
     }
 

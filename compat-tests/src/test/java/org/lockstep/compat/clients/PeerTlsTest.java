@@ -8,6 +8,7 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.zookeeper.ZooKeeper;
@@ -15,8 +16,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.compat.servers.EnsembleProcesses;
 import org.lockstep.compat.servers.ServerOptions;
+import org.lockstep.directory.DirectoryReplacement;
+import org.lockstep.zkfiles.ZooKeeperData;
 
 /** Three servers that speak TLS with each other, come to do so while they serve, and take no stranger for one of them. */
 @Tag("slow")
@@ -71,6 +76,29 @@ class PeerTlsTest {
                 }
                 assertFalse(log.contains("LEAK"), log);
             }
+        }
+    }
+
+    /** Such a server asks its peers whether they have data before it has set up TLS or SASL. */
+    @Tag("release")
+    @ParameterizedTest
+    @ValueSource(strings = {"sslQuorum", "quorum.auth.enableSasl quorum.auth.learnerRequireSasl quorum.auth.serverRequireSasl"})
+    void aServerWithOnlyASnapshotFindsItsPeers(String guards) throws Exception {
+        Path jaas = Files.writeString(directory.resolve("jaas.conf"), """
+                QuorumServer { %1$s required user_server="well kept"; };
+                QuorumLearner { %1$s required username="server" password="well kept"; };
+                """.formatted("org.apache.zookeeper.server.auth.DigestLoginModule"));
+        try (EnsembleProcesses ensemble = ensemble()) {
+            for (ServerOptions each : ensemble.options()) {
+                giveKey(each, keys.server());
+                each.jvmFlag("-Djava.security.auth.login.config=" + jaas);
+                List.of(guards.split(" ")).forEach(guard -> each.set(guard, "true"));
+            }
+            Path dataDir = ensemble.start().server(0).dataDir();
+            ensemble.server(0).stop();
+            assertTrue(ZooKeeperData.endsWithOwnSnapshot(dataDir, dataDir));
+            DirectoryReplacement.deleteTree(dataDir.resolve("lockstep-3"));
+            ensemble.server(0).start(Duration.ofSeconds(60));
         }
     }
 

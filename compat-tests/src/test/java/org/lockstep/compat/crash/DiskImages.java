@@ -1,5 +1,7 @@
 package org.lockstep.compat.crash;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +97,15 @@ final class DiskImages {
             Files.createDirectories(path.getParent());
             if (!isVoid(name.getKey())) {
                 files.get(name.getValue()).at(cut, loss).writeTo(path);
+                passForTheOriginal(path);
             }
+        }
+    }
+
+    /** A run mark without times of creation does not show that the files beside it are copies. Other files stay as they are. */
+    static void passForTheOriginal(Path file) throws IOException {
+        if (file.getFileName().toString().startsWith("RUN-")) {
+            Files.writeString(file, Files.readString(file, ISO_8859_1).replace("Z", ""), ISO_8859_1);
         }
     }
 

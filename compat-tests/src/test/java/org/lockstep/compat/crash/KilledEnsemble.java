@@ -170,6 +170,7 @@ record KilledEnsemble(Path directory, int size, FsyncPolicy policy) {
                     Files.createDirectories(target);
                 } else if (Files.isRegularFile(each)) { // a killed server leaves a socket behind
                     copyFile(each, target);
+                    DiskImages.passForTheOriginal(target);
                 }
             }
         }

@@ -37,7 +37,7 @@ public final class MissingVolume {
             return;
         }
         if (Files.notExists(log)
-                && !wasMovedAside(dataLogDir, "{damaged,other-history,server,standalone}-", stateDisk)) {
+                && !wasMovedAside(dataLogDir, "{damaged,other-history,server,standalone,before-takeover}-", stateDisk)) {
             throw ofLog(dataDir, dataLogDir);
         }
         String logDisk = diskIdOf(log);
@@ -66,8 +66,8 @@ public final class MissingVolume {
                 Kind.FOREIGN_FORMAT,
                 "dataDir " + dataDir + " holds no data, but dataLogDir " + dataLogDir + " holds a log; nothing was"
                         + " changed. Mount the volume of dataDir, or correct the two settings. If the data is lost for"
-                        + " good, move " + dataLogDir.resolve(DirectoryFormat.NAME) + " away. This server then starts"
-                        + " empty: it copies the data of its ensemble, or needs a backup restored if it has none");
+                        + " good, move " + dataLogDir.resolve(DirectoryFormat.NAME) + " away. This server then copies"
+                        + " the data of its ensemble. Without one, it starts from its snapshot in version-2, or empty");
     }
 
     /** A server that replaces its disk moves the log first, and may crash before it moves the state. */

@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.files.DataFiles;
+import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DurableFiles;
 import org.lockstep.files.GuardedFiles;
 import org.slf4j.Logger;
@@ -35,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * files cannot be mixed with them.
  */
 @NullMarked
-final class RunMark {
+public final class RunMark {
     private static final Logger LOG = LoggerFactory.getLogger(RunMark.class);
     private static final String PREFIX = "RUN-";
     private static final String APPLYING = "applying";
@@ -51,6 +53,43 @@ final class RunMark {
     RunMark(List<Path> directories) {
         this.directories = directories;
         applying = directories.getFirst().resolve(APPLYING);
+    }
+
+    /** Whether a server is running on these files, was killed, or was running when they were copied. */
+    public static boolean isIn(Path dataDir) throws IOException {
+        return Files.exists(dataDir.resolve(DirectoryFormat.NAME).resolve(lastName(dataDir)));
+    }
+
+    /** Any other mark is left from files that a copy has replaced. */
+    private static String lastName(Path dataDir) throws IOException {
+        return nameIn(new RunMark(List.of(dataDir.resolve(DirectoryFormat.NAME))).readApplying());
+    }
+
+    /**
+     * Whether the files were copied one by one from a server that had not stopped. A snapshot of a volume keeps the
+     * times of creation. Inode numbers are no evidence, because some file systems change them with each mount.
+     */
+    public static boolean isCopy(Path dataDir, Path dataLogDir) throws IOException {
+        for (Path root : List.of(dataDir, dataLogDir)) {
+            Path directory = root.resolve(DirectoryFormat.NAME);
+            Path mark = directory.resolve(lastName(dataDir));
+            List<String> listed = Files.exists(mark) ? creationTimes(listedIn(mark)) : List.of();
+            if (!listed.isEmpty() && Collections.disjoint(listed, creationTimes(identities(directory)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static List<String> creationTimes(List<String> identities) {
+        return identities.stream()
+                .map(identity -> identity.substring(identity.lastIndexOf(' ') + 1))
+                .filter(time -> time.endsWith("Z"))
+                .toList();
+    }
+
+    private static List<String> listedIn(Path mark) throws IOException {
+        return new String(Files.readAllBytes(mark), US_ASCII).lines().toList();
     }
 
     /** Turns each mark whose files have been overwritten into that of {@link MixedData}. */
@@ -85,8 +124,7 @@ final class RunMark {
 
     /** Also if the list is missing: a power loss may have emptied it, and some systems have no inodes. */
     private static boolean hasListedFile(Path mark) throws IOException {
-        List<String> listed =
-                new String(Files.readAllBytes(mark), US_ASCII).lines().toList();
+        List<String> listed = listedIn(mark);
         return listed.isEmpty()
                 || identities(mark.resolveSibling("")).stream()
                         .anyMatch(present -> listed.stream().anyMatch(present::startsWith));

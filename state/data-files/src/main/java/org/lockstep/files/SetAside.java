@@ -21,6 +21,9 @@ public final class SetAside {
     /** For sound data of a history that the ensemble has left. */
     public static final String OTHER_HISTORY = "other-history-";
 
+    /** For data that ZooKeeper has continued from. */
+    public static final String SUPERSEDED = "before-takeover-";
+
     private static final Logger LOG = LoggerFactory.getLogger(SetAside.class);
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss");
     private static final int FOLDERS_MAX = 8;

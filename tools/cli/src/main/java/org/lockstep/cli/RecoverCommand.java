@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         name = "recover",
         header = "Make a new ensemble from one stopped server's data.",
         description =
-                "Use it when a majority of the disks is lost for good. It replays this server's log, shows what may be lost, and asks before it changes anything. The new ensemble has the servers that the configuration lists now. The old data is kept as a backup.",
+                "Use it when a majority of the disks is lost for good, or on a copy of a running server's directory. It replays this server's log or falls back to its newest snapshot, shows what may be lost, and asks before it changes anything. The new ensemble has the servers that the configuration lists now. The old data is kept as a backup.",
         exitCodeList = {
             "0:Success.",
             "1:Not confirmed, or the server is running.",

@@ -29,7 +29,7 @@ final class RecoveryReport {
             rows.add(row("Ensemble", view.ensembleId()));
             rows.add(row("Last known view", view.viewId() + ", members " + members + ", voters " + voters));
         }
-        if (found.coverage() != Coverage.DAMAGED) {
+        if (found.coverage() != Coverage.DAMAGED && found.coverage() != Coverage.COPIED) {
             rows.add(row("Member of that view", found.coverage() == Coverage.NOT_A_MEMBER ? "no, or it left" : "yes"));
         }
         rows.add(row("Feature level", found.featureLevel()));
@@ -64,8 +64,9 @@ final class RecoveryReport {
                         "This server was an observer or outside the view. Writes that it had not yet received are lost.");
             case DAMAGED ->
                 risks.add("The last checkpoint and any readable part of the log are usable. Later writes are lost.");
+            case COPIED -> risks.add("Writes after zxid " + ZooKeeperData.hex(found.lastZxid()) + " are lost.");
         }
-        if (found.laterViewPossible()) {
+        if (found.coverage() != Coverage.COPIED && found.laterViewPossible()) {
             risks.add("The other servers may have formed a later view without this one. Its writes are not here.");
         }
         return risks;

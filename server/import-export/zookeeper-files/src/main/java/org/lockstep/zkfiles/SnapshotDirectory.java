@@ -68,7 +68,11 @@ public final class SnapshotDirectory {
             writer.write(new PacedOutput(channel), Progress.silent());
             channel.force(true);
             requireNoForeignFiles(tree.lastZxid());
-            return publish(draft, tree.lastZxid());
+            Path file = publish(draft, tree.lastZxid());
+            if (isOfStop) {
+                moveLogsAside();
+            }
+            return file;
         } finally {
             Files.deleteIfExists(draft);
         }
@@ -129,6 +133,24 @@ public final class SnapshotDirectory {
         record.update();
         keepNewest(KEPT);
         return file;
+    }
+
+    /** A ZooKeeper leader would bring a follower up to date from them, and leave out all writes of Lockstep. */
+    private void moveLogsAside() {
+        Path logs = space.dataLogDir().resolve("version-2");
+        Path aside = logs.resolve("before-takeover");
+        try {
+            for (ZooKeeperFiles.Named log : ZooKeeperFiles.in(directory, logs).logs()) {
+                Files.move(log.file(), OwnerOnly.ensureDirectory(aside).resolve(log.file().getFileName()));
+            }
+            if (Files.exists(aside)) {
+                DurableFiles.syncDirectory(aside);
+                DurableFiles.syncDirectory(logs);
+                record.update();
+            }
+        } catch (IOException e) {
+            LOG.error("Cannot move ZooKeeper's old logs to {} ({}). Do so before you start ZooKeeper", aside, "" + e);
+        }
     }
 
     /** The accepted epoch must never be below the current one. */

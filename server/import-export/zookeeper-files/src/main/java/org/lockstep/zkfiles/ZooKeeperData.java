@@ -30,6 +30,7 @@ public final class ZooKeeperData implements AutoCloseable {
     private final Progress progress;
     private ZooKeeperTree tree;
     private Path snapshot;
+    private OwnSnapshot own;
     private SnapshotCheck.Loading loaded;
     private TreeDigest digest;
     private long lastZxid;
@@ -70,6 +71,12 @@ public final class ZooKeeperData implements AutoCloseable {
     public static long newestFile(Path dataDir, Path dataLogDir) {
         ZooKeeperFiles files = ZooKeeperFiles.in(dataDir, dataLogDir);
         return Stream.concat(files.snapshots().stream(), files.logs().stream()).mapToLong(ZooKeeperFiles.Named::zxid).max().orElse(0);
+    }
+
+    /** Whether the newest file is a snapshot of Lockstep. ZooKeeper logs whatever it adds to one under a higher zxid. */
+    public static boolean endsWithOwnSnapshot(Path dataDir, Path dataLogDir) {
+        OwnSnapshot own = OwnSnapshot.newestIn(dataDir);
+        return own != null && own.zxid() == newestFile(dataDir, dataLogDir);
     }
 
     /**
@@ -125,6 +132,7 @@ public final class ZooKeeperData implements AutoCloseable {
                 loaded = new SnapshotCheck.Loading(tree, (path, node) -> true);
                 digest = SnapshotFile.read(each.file(), loaded, progress::add);
                 snapshot = each.file();
+                own = OwnSnapshot.of(snapshot, each.zxid());
                 lastZxid = each.zxid();
                 return;
             } catch (IOException e) {
@@ -228,24 +236,30 @@ public final class ZooKeeperData implements AutoCloseable {
         return lastZxid;
     }
 
-    /** The highest epoch that this server has heard of. */
+    /** The snapshot, if Lockstep wrote it and ZooKeeper has added nothing; else null. Its server may have gone on after it. */
+    public OwnSnapshot ownSnapshot() {
+        return transactionCount == 0 ? own : null;
+    }
+
+    /** The highest epoch that this server has heard of, or may have reached after its own snapshot. */
     public long epoch() {
-        return Math.max(files.epoch(), lastZxid >>> Integer.SIZE);
+        return Math.max(files.epoch(), lastZxid >>> Integer.SIZE) + (ownSnapshot() == null ? 0 : RESTORE_EPOCHS);
     }
 
     /** The epoch of the last leader that this server has followed; that of its last transaction where no file tells. */
     public long currentEpoch() {
-        return Math.max(files.currentEpoch(), lastZxid >>> Integer.SIZE);
+        // In a copy of a running server's directory, the file can belong to a later snapshot.
+        return Math.max(ownSnapshot() == null ? files.currentEpoch() : 0, lastZxid >>> Integer.SIZE);
     }
 
     /**
      * Whether the snapshot was put here, by a restore or by hand, so that its clients may have gone on after it. A server that stopped
      * here has logged its last transaction, or has recorded the epoch in which its leader sent the snapshot. An export records that too.
      */
-    boolean isBackup() {
+    public boolean isBackup() {
         boolean hasItsEpoch = files.currentEpoch() > 0 && files.currentEpoch() >= lastZxid >>> Integer.SIZE;
         boolean wasRestored = files.epoch() - files.currentEpoch() >= RESTORE_EPOCHS;
-        return lastZxid != 0 && !logsReachSnapshot && (wasRestored || !hasItsEpoch);
+        return ownSnapshot() != null || lastZxid != 0 && !logsReachSnapshot && (wasRestored || !hasItsEpoch);
     }
 
     public long nodeCount() {
@@ -278,6 +292,7 @@ public final class ZooKeeperData implements AutoCloseable {
     /** Where the data comes from, for a person. */
     public String source() {
         return (snapshot == null ? "an empty tree" : snapshot) + " and " + transactionCount + " later transactions, up to zxid " + hex(lastZxid)
+                + (ownSnapshot() == null ? "" : "; Lockstep wrote it at " + own.written())
                 + (torn ? "; the last log ends with a partial record, which was never acknowledged" : "")
                 + (isBackup() ? "; this is a backup, so its sessions and ephemerals are left out" : "");
     }

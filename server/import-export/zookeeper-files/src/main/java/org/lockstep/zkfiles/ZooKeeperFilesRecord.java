@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -134,6 +135,20 @@ public final class ZooKeeperFilesRecord {
         return Optional.of(isOther || isAlone && arrivedAfter(now, file) ? Change.REPLACED : Change.NONE);
     }
 
+    /** The zxid of the recorded snapshot, if the files look as if ZooKeeper has started from it. */
+    public OptionalLong startedFrom() throws IOException {
+        Newest before = read();
+        Newest now = look();
+        if (before == null || before.snapshot == NONE || now.snapshot < before.snapshot) {
+            return OptionalLong.empty();
+        }
+        // A follower without transactions raises only its epoch. A leader or a standalone server writes a snapshot.
+        boolean hasRun = now.log > Math.max(before.log, now.snapshot)
+                || now.snapshot == before.snapshot && now.epoch > before.epoch
+                || !isOwn(now) && change().orElseThrow() != Change.NONE;
+        return hasRun ? OptionalLong.of(before.snapshot) : OptionalLong.empty();
+    }
+
     /** As {@link #change}, for a running server: it replaces a snapshot that was only taken away. */
     boolean hasArrivals() throws IOException {
         Newest before = read();
@@ -242,6 +257,12 @@ public final class ZooKeeperFilesRecord {
         } catch (UnsupportedOperationException | NoSuchFileException e) {
             return false; // Windows, or a purge at this moment
         }
+    }
+
+    /** Whether the data directory was put in place after {@code snapshot}. */
+    public boolean wasPutBackAfter(Path snapshot) throws IOException {
+        return snapshot.getFileSystem().supportedFileAttributeViews().contains("unix")
+                && changeTime(file.getParent()).isAfter(changeTime(snapshot));
     }
 
     private static Instant changeTime(Path path) throws IOException {

@@ -23,7 +23,7 @@ public final class DirectoryModes {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryModes.class);
     /** The data, and the folders that it is moved aside to. */
     private static final Pattern OWN_FOLDER = Pattern.compile(
-            "lockstep-3|(damaged|other-history|standalone|before-recovery|before-reset|server-\\d+)-\\p{XDigit}{8}.*");
+            "lockstep-3|(damaged|other-history|standalone|before-(recovery|reset|takeover)|server-\\d+)-\\p{XDigit}{8}.*");
 
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 

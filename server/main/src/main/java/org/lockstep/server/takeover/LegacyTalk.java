@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -34,7 +35,7 @@ final class LegacyTalk implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LegacyTalk.class);
     private static final byte[] MAGIC = "LOCKSTEP".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION = 0x5a4b;
-    private static final int TIMEOUT_MILLIS = 1000;
+    static final int TIMEOUT_MILLIS = 1000;
     private static final int PAUSE_MILLIS = 100;
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -43,6 +44,7 @@ final class LegacyTalk implements AutoCloseable {
         void store(Legacies all, int featureLevel) throws IOException;
     }
 
+    private final EnsembleConfig ensemble;
     private final int self;
     private final Set<Integer> voters;
     private final List<PeerAddress> others;
@@ -63,6 +65,7 @@ final class LegacyTalk implements AutoCloseable {
      * @param featureLevel the highest that this server and those in {@code stored} allow
      */
     LegacyTalk(EnsembleConfig ensemble, Legacy own, Legacies stored, int featureLevel, Memory memory) throws StartException {
+        this.ensemble = ensemble;
         this.self = own.serverId();
         this.voters = new TreeSet<>(ensemble.voterIds());
         this.others = ensemble.peers().stream().filter(peer -> voters.contains(peer.serverId())).toList();
@@ -86,15 +89,22 @@ final class LegacyTalk implements AutoCloseable {
         answering.start();
     }
 
-    /** Returns what all have agreed on, as soon as all are there. Until {@link #close} others are answered. */
-    Legacies agree() throws IOException, StartException {
+    /**
+     * Returns what all have agreed on, as soon as all are there. Until {@link #close} others are answered.
+     *
+     * @param yields whether to return null, instead of failing, if another server runs with a data directory
+     */
+    Legacies agree(boolean yields) throws IOException, StartException {
         long reportedNanos = System.nanoTime();
         while (true) {
             storeIfWhole();
             for (PeerAddress other : others) {
                 if (asksInVain(other)) {
-                    return settled(other);
+                    return yields ? agreed() : settled(other);
                 }
+            }
+            if (yields && PeerProbe.findsRunningVoter(ensemble)) {
+                return agreed();
             }
             synchronized (this) {
                 if (dispute != null) {
@@ -107,7 +117,9 @@ final class LegacyTalk implements AutoCloseable {
                     reportedNanos = System.nanoTime();
                     Set<Integer> missing = new TreeSet<>(voters);
                     missing.removeAll(known.keySet());
-                    LOG.info("Waiting for all servers before taking over the newest ZooKeeper data; missing: {}. Stop ZooKeeper on "
+                    LOG.info(yields ? "This server has only a snapshot, and waits for a server with data or for all voters; missing: {}. If "
+                            + "they are gone for good, stop this server and run zkServer.sh recover (docs/tasks/recovery.md)"
+                            : "Waiting for all servers before taking over the newest ZooKeeper data; missing: {}. Stop ZooKeeper on "
                             + "those machines and start Lockstep there, with their own version-2 directory or a copy "
                             + "from another server. In Kubernetes, replace all pods at once, with podManagementPolicy: Parallel", missing);
                 }
@@ -128,6 +140,11 @@ final class LegacyTalk implements AutoCloseable {
         }
     }
 
+    /** Null until this server has written down everything. */
+    private synchronized Legacies agreed() {
+        return ready.contains(self) ? new Legacies(known) : null;
+    }
+
     /** {@code other} serves already: it waited until everybody was ready, this server among them; or it knows nothing of all this. */
     private synchronized Legacies settled(PeerAddress other) throws StartException {
         if (ready.contains(self)) {
@@ -135,7 +152,7 @@ final class LegacyTalk implements AutoCloseable {
         }
         throw new StartException(ExitCode.UNABLE_TO_ACCESS_DATADIR, "server " + other.serverId() + " is already serving and did "
                 + "not wait for the ZooKeeper data in this dataDir: move version-2 away to join it without that data; or stop all "
-                + "servers, copy version-2 to those that have none, and move lockstep-3 away", null);
+                + "servers, copy version-2 to those that have none, and move lockstep-3 away on all", null);
     }
 
     /** Tells {@code other} what is known here, and takes what it answers; true when it serves already. */
@@ -173,14 +190,13 @@ final class LegacyTalk implements AutoCloseable {
             text = (self + ";" + new Legacies(known) + ";" + readyIds + ";" + featureLevel).getBytes(StandardCharsets.US_ASCII);
         }
         DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-        byte[] head = Arrays.copyOf(MAGIC, MAGIC.length + 2 * Short.BYTES);
-        head[MAGIC.length] = (byte) (VERSION >>> Byte.SIZE);
-        head[MAGIC.length + 1] = (byte) VERSION;
-        head[MAGIC.length + 2] = (byte) (text.length >>> Byte.SIZE);
-        head[MAGIC.length + 3] = (byte) text.length;
-        out.write(head);
+        out.write(head(text.length));
         out.write(text);
         out.flush();
+    }
+
+    static byte[] head(int textBytes) {
+        return ByteBuffer.allocate(MAGIC.length + 2 * Short.BYTES).put(MAGIC).putShort((short) VERSION).putShort((short) textBytes).array();
     }
 
     /** False when a server answers that speaks the usual protocol. */

@@ -1,32 +1,41 @@
 package org.lockstep.server.takeover;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.directory.Founding;
 import org.lockstep.directory.MissingVolume;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.SharedSettings;
+import org.lockstep.files.DirectoryFormat;
 import org.lockstep.files.DirectoryLock;
+import org.lockstep.files.SetAside;
 import org.lockstep.files.StorageOptions;
 import org.lockstep.server.ExitCode;
 import org.lockstep.server.StartException;
 import org.lockstep.server.config.EnsembleConfig;
+import org.lockstep.server.config.MembersFile.Members;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.zkfiles.Importer;
+import org.lockstep.zkfiles.OwnSnapshot;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
+import org.lockstep.zkfiles.ZooKeeperFilesRecord.Change;
 import org.lockstep.zkfiles.io.Progress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A first start where ZooKeeper ran before: its znodes, ACLs and sessions are taken over. What it has left is only read, so the way back
- * is to start it again. Of several servers the one that had come furthest takes over, and the others copy it.
+ * A first start where ZooKeeper ran before: its znodes, ACLs and sessions are taken over. Of several servers the one that had come
+ * furthest takes over, and the others copy it. Servers that have nothing but their own snapshots do the same, unless another has more.
  */
 public final class ZooKeeperTakeover {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperTakeover.class);
@@ -60,27 +69,34 @@ public final class ZooKeeperTakeover {
 
     private void run() throws IOException, StartException {
         TakeoverNote note = TakeoverNote.read(dataDir);
-        if (DataDirectory.exists(dataDir)) {
+        EnsembleConfig ensemble = config.ensemble();
+        boolean hasData = DataDirectory.exists(dataDir);
+        LeftoverZooKeeperFiles files = new LeftoverZooKeeperFiles(config);
+        OptionalLong continued = hasData ? files.continuedByZooKeeper() : OptionalLong.empty();
+        if (hasData && continued.isEmpty()) {
             goOn(note);
-        } else if (config.ensemble().size() == 1) {
-            try (ZooKeeperData data = read()) {
-                checkDigest(data);
+            return;
+        }
+        boolean yields = !hasData && ZooKeeperData.endsWithOwnSnapshot(dataDir, dataLogDir);
+        boolean hasLostData = note != null && note.done() && !hasData && !yields && newestFile() <= note.newestFile();
+        if (ensemble.size() > 1 && (ensemble.isObserver() || hasLostData)
+                || yields && (mayHaveUnlistedVoters() || PeerProbe.findsRunningVoter(ensemble))) {
+            join(UUID.randomUUID());
+            return;
+        }
+        try (ZooKeeperData data = read()) {
+            checkDigest(data);
+            if (hasData && (data.lastZxid() < continued.getAsLong() || data.isBackup() && data.ownSnapshot() == null)) {
+                throw new StartException(ExitCode.UNABLE_TO_ACCESS_DATADIR, files.conflict(Change.REPLACED), null);
+            }
+            if (ensemble.size() == 1) {
                 int level = config.featureLevel().highest();
                 new TakeoverNote(newestFile(), null, level, false).write(dataDir);
+                setDataAside();
                 importer(data, level).importAlone(dataDir, dataLogDir, config.serverId(), random);
                 tell(data);
-            }
-        } else if (note != null && note.done() || config.ensemble().isObserver()) {
-            DataDirectory.found(dataDir, dataLogDir, StorageOptions.DEFAULT, Founding.joining(UUID.randomUUID()));
-            LOG.info("This server starts with an empty data directory and copies the data from the other servers");
-            if (note != null && newestFile() != note.newestFile()) {
-                LOG.warn("version-2 has changed since the takeover, and is ignored. To start the ensemble from it, stop all servers and move "
-                        + "lockstep-3 and {} away on each", TakeoverNote.FILE);
-            }
-        } else {
-            try (ZooKeeperData data = read()) {
-                checkDigest(data);
-                together(note, data);
+            } else {
+                together(note == null || note.done() ? null : note, data, yields);
             }
         }
     }
@@ -93,6 +109,39 @@ public final class ZooKeeperTakeover {
         }
         if (note != null && !note.done()) {
             note.asDone().write(dataDir);
+        }
+    }
+
+    /** A reconfig may have added voters that zoo.cfg does not list, and those would have more than a snapshot. */
+    private boolean mayHaveUnlistedVoters() {
+        EnsembleConfig ensemble = config.ensemble();
+        try {
+            Members known = ensemble.membersFile() == null ? null : ensemble.membersFile().read();
+            return known == null ? ensemble.size() == 1 && !ensemble.standalone() : !ensemble.voterIds().containsAll(known.voterIds());
+        } catch (IOException unreadable) {
+            return true;
+        }
+    }
+
+    private void join(UUID disk) throws IOException {
+        setDataAside();
+        DataDirectory.found(dataDir, dataLogDir, StorageOptions.DEFAULT, Founding.joining(disk));
+        LOG.info("This server starts with an empty data directory and copies the data from the other servers");
+    }
+
+    /** The log goes first: {@link #run} repeats the rest after a crash. */
+    private void setDataAside() throws IOException {
+        if (!DataDirectory.exists(dataDir)) {
+            return;
+        }
+        try (DirectoryLock _ = new DirectoryLock(dataDir, dataLogDir)) {
+            for (Path root : List.of(dataLogDir, dataDir)) {
+                Path old = root.resolve(DirectoryFormat.NAME);
+                if (Files.exists(old)) {
+                    LOG.info("ZooKeeper has continued from this server's last snapshot, so {} was moved to {}. You can delete it",
+                            old, SetAside.move(root, SetAside.SUPERSEDED, old));
+                }
+            }
         }
     }
 
@@ -120,12 +169,19 @@ public final class ZooKeeperTakeover {
     }
 
     private static void tell(ZooKeeperData data) {
-        LOG.info("Took over {} znodes and {} sessions from ZooKeeper in {}. Its files are left unchanged", data.nodeCount(),
+        OwnSnapshot own = data.ownSnapshot();
+        if (own != null) {
+            LOG.warn("No server has more than a snapshot, so the ensemble starts from {}, which is {} minutes old. Later writes are "
+                    + "lost, and all sessions end. Its {} znodes come from {}", own.file().getFileName(),
+                    Duration.between(own.written(), Instant.now()).toMinutes(), data.nodeCount(), data.source());
+            return;
+        }
+        LOG.info("Took over {} znodes and {} sessions from ZooKeeper in {}", data.nodeCount(),
                 data.sessionCount(), data.source());
     }
 
     /** With the other voters of the ensemble, all of which begin here. */
-    private void together(TakeoverNote note, ZooKeeperData data) throws IOException, StartException {
+    private void together(TakeoverNote note, ZooKeeperData data, boolean yields) throws IOException, StartException {
         EnsembleConfig ensemble = config.ensemble();
         int self = ensemble.myId();
         Legacy own = new Legacy(self, data.currentEpoch(), data.lastZxid(), data.epoch(), random.nextLong());
@@ -142,29 +198,34 @@ public final class ZooKeeperTakeover {
         }
         try (LegacyTalk talk = new LegacyTalk(ensemble, own, agreed ? note.servers() : null, level,
                 (all, allowed) -> new TakeoverNote(newestFile, all, allowed, false).write(dataDir))) {
-            Legacies all = awaitOthers(talk);
-            make(data, all, talk.featureLevel());
+            Legacies all = awaitOthers(talk, yields);
+            if (all == null) {
+                join(UUID.randomUUID());
+            } else {
+                make(data, all, talk.featureLevel());
+            }
         }
     }
 
     /** The wait has no limit, and doctor and the scripts recognize a running server by its lock. */
-    private Legacies awaitOthers(LegacyTalk talk) throws IOException, StartException {
+    private Legacies awaitOthers(LegacyTalk talk, boolean yields) throws IOException, StartException {
         DirectoryLock lock = new DirectoryLock(dataDir, dataDir);
         try (lock) {
-            return talk.agree();
+            return talk.agree(yields);
         }
     }
 
-    private void make(ZooKeeperData data, Legacies all, int featureLevel) {
+    private void make(ZooKeeperData data, Legacies all, int featureLevel) throws IOException {
         int self = config.ensemble().myId();
         UUID disk = all.diskId(self);
         Legacy newest = all.newest();
         if (newest.serverId() == self) {
+            setDataAside();
             importer(data, featureLevel).above(all.highestEpoch()).importInto(dataDir, dataLogDir,
                     new MemberId(self, disk, random.nextLong()), all.voters(), all.ensembleId());
             tell(data);
         } else {
-            DataDirectory.found(dataDir, dataLogDir, StorageOptions.DEFAULT, Founding.joining(disk));
+            join(disk);
             LOG.info("Taking over the data of server {}, which has the newest ZooKeeper data: up to zxid 0x{}; "
                     + "this server had 0x{}",
                     newest.serverId(), Long.toHexString(newest.lastZxid()), Long.toHexString(data.lastZxid()));

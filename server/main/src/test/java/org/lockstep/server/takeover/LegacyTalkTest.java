@@ -60,7 +60,7 @@ class LegacyTalkTest {
     private CompletableFuture<Legacies> talk(Legacy own, Legacies stored, LegacyTalk.Memory memory) {
         return CompletableFuture.supplyAsync(() -> {
             try (LegacyTalk talk = new LegacyTalk(config(own.serverId()).ensemble(), own, stored, allowedLevel(own), memory)) {
-                return talk.agree();
+                return talk.agree(false);
             } catch (Exception e) {
                 throw new CompletionException(e);
             }

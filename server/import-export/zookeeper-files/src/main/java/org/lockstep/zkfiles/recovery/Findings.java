@@ -2,6 +2,7 @@ package org.lockstep.zkfiles.recovery;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.ViewRecord;
@@ -44,11 +45,31 @@ public record Findings(
         /** Those that the server had received. It was an observer, or a voter outside the view. */
         NOT_A_MEMBER,
         /** Those in front of the damage. */
-        DAMAGED
+        DAMAGED,
+        /** Those before a moment at which the server went on: it wrote a snapshot, or its files were copied. */
+        COPIED
     }
 
     public Findings {
         problems = List.copyOf(problems);
+    }
+
+    /** The findings of a snapshot or a copy that reaches up to {@code zxid}, with one more problem. */
+    Findings copied(@Nullable ViewRecord lastView, long zxid, String problem) {
+        return new Findings(
+                lastView,
+                Coverage.COPIED,
+                featureLevel,
+                policy,
+                null,
+                zxid,
+                Math.min(safeZxid, zxid),
+                lastTime,
+                replayedSlots,
+                nodeCount,
+                sessionCount,
+                ephemeralCount,
+                Stream.concat(problems.stream(), Stream.of(problem)).toList());
     }
 
     /** Whether the other voters could have decided a later view without this server. */

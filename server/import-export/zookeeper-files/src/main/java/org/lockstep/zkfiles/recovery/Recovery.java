@@ -14,6 +14,7 @@ import org.lockstep.directory.DataDirectory;
 import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.directory.ExpectedEnsemble;
 import org.lockstep.directory.Founding;
+import org.lockstep.directory.RunMark;
 import org.lockstep.directory.StoppedDirectory;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.Trim;
@@ -29,6 +30,11 @@ import org.lockstep.replica.apply.StateViews;
 import org.lockstep.replica.disk.LostWrites;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.store.StateFiles;
+import org.lockstep.zkfiles.Importer;
+import org.lockstep.zkfiles.OwnSnapshot;
+import org.lockstep.zkfiles.ZooKeeperData;
+import org.lockstep.zkfiles.ZooKeeperDataException;
+import org.lockstep.zkfiles.io.Progress;
 
 /**
  * Replaces a stopped server's data directory with that of a new ensemble. One of the {@code prepare} methods builds the
@@ -100,35 +106,94 @@ public final class Recovery implements AutoCloseable {
     }
 
     /**
-     * Builds a directory that has all usable data of the old one, and {@code serverId} as its only voter.
+     * Builds a directory that has all usable data of the old one, and {@code serverId} as its only voter. The data
+     * comes from the newest whole snapshot if that reaches further than the state and the log.
      *
      * @param serverLines all servers of the new ensemble, which get their votes as after a reconfig; null if there is
      *     no other
      */
     public Findings prepareFromSurvivor(
             int serverId, @Nullable String serverLines, Survivor.Settings settings, Instant now) throws IOException {
-        if (!hasData()) {
+        OwnSnapshot snapshot = OwnSnapshot.newestIn(directory.dataDir());
+        if (!hasData() && snapshot == null) {
             throw new RecoveryException(directory.dataDir() + " contains no Lockstep data: run this on a server whose"
                     + " disk survived, use --join, or mount the volume of dataDir");
         }
+        Preparation preparation = (survivor, findings) -> prepare(survivor, findings, serverId, serverLines, now);
+        long ownZxid;
         try (Survivor survivor = Survivor.replayAny(directory, begin(), settings)) {
             Findings findings = survivor.findings();
-            MemberId self = new MemberId(serverId, UUID.fromString(survivor.diskId()), new SecureRandom().nextLong());
-            ViewRecord view = firstView(survivor, self, now);
-            StateMachine state = survivor.state();
-            state.forgetMembership();
-            StateViews.begin(state, view);
-            if (findings.coverage() != Findings.Coverage.COMPLETE && !state.isFollower()) {
-                state.condemnSessions(_ -> true);
+            ownZxid = findings.lastZxid();
+            // Intact files of an orderly stop that are older than the snapshot were put back on purpose.
+            boolean isIntact = findings.problems().isEmpty() && !RunMark.isIn(directory.dataDir());
+            if (snapshot == null || isIntact || ownZxid >= snapshot.zxid()) {
+                return preparation.run(survivor, noteCopy(findings));
             }
-            LostWrites lostWrites = survivor.lostWrites();
-            lostWrites.add(findings.safeZxid(), state.lastZxid());
-            DataFiles recovered = survivor.finish(Founding.place(view), serverLines);
-            replacement.create(Founding.of(self.diskId(), view, self, null));
-            complete(recovered, lostWrites);
-            prepared = new Outcome(view.ensembleId(), true);
-            return findings;
+        } catch (RecoveryException.NoData | DataDirectoryException e) {
+            if (snapshot == null || e instanceof DataDirectoryException unusable && !unusable.isDamage()) {
+                throw e;
+            }
+            ownZxid = -1;
         }
+        return prepareFromSnapshot(ownZxid, settings, preparation);
+    }
+
+    private interface Preparation {
+        Findings run(Survivor survivor, Findings findings) throws IOException;
+    }
+
+    private Findings noteCopy(Findings findings) throws IOException {
+        String problem = "this is a copy of a server that had not stopped";
+        return RunMark.isCopy(directory.dataDir(), directory.dataLogDir())
+                ? findings.copied(findings.view(), findings.lastZxid(), problem)
+                : findings;
+    }
+
+    /** @param ownZxid how far the state and the log reach, which counts if the newest snapshot is damaged */
+    private Findings prepareFromSnapshot(long ownZxid, Survivor.Settings settings, Preparation preparation)
+            throws IOException {
+        Path scratch = begin();
+        Path imported = scratch.resolve("imported");
+        try (ZooKeeperData data =
+                ZooKeeperData.read(directory.dataDir(), directory.dataLogDir(), false, scratch, Progress.silent())) {
+            if (data.lastZxid() > ownZxid) {
+                new Importer(data, settings.configured()).importAlone(imported, imported, 1, new SecureRandom());
+                try (StoppedDirectory source = StoppedDirectory.lock(imported, imported);
+                        Survivor survivor = Survivor.replay(source, scratch.resolve("copy"), settings)) {
+                    String problem = directory.statePath() + " is unusable or older than the snapshot, so the data"
+                            + " comes from " + data.source();
+                    return preparation.run(survivor, survivor.findings().copied(null, data.lastZxid(), problem));
+                }
+            }
+        } catch (ZooKeeperDataException e) {
+            if (ownZxid < 0) {
+                throw new RecoveryException(directory.statePath() + " holds no usable data, and " + e.getMessage(), e);
+            }
+        }
+        try (Survivor survivor = Survivor.replayAny(directory, begin(), settings)) {
+            Findings findings = survivor.findings();
+            return preparation.run(survivor, findings.copied(findings.view(), ownZxid, "the snapshot is damaged"));
+        }
+    }
+
+    private Findings prepare(
+            Survivor survivor, Findings findings, int serverId, @Nullable String serverLines, Instant now)
+            throws IOException {
+        MemberId self = new MemberId(serverId, UUID.fromString(survivor.diskId()), new SecureRandom().nextLong());
+        ViewRecord view = firstView(survivor, self, now);
+        StateMachine state = survivor.state();
+        state.forgetMembership();
+        StateViews.begin(state, view);
+        if (findings.coverage() != Findings.Coverage.COMPLETE && !state.isFollower()) {
+            state.condemnSessions(_ -> true);
+        }
+        LostWrites lostWrites = survivor.lostWrites();
+        lostWrites.add(findings.safeZxid(), state.lastZxid());
+        DataFiles recovered = survivor.finish(Founding.place(view), serverLines);
+        replacement.create(Founding.of(self.diskId(), view, self, null));
+        complete(recovered, lostWrites);
+        prepared = new Outcome(view.ensembleId(), true);
+        return findings;
     }
 
     private Path begin() throws IOException {

@@ -291,7 +291,7 @@ public final class Survivor implements AutoCloseable {
     }
 
     private RecoveryException noData() {
-        return new RecoveryException(source.statePath() + " holds no usable data"
+        return new RecoveryException.NoData(source.statePath() + " holds no usable data"
                 + (problems.isEmpty() ? "" : " (" + String.join("; ", problems) + ")")
                 + ": use another server's directory, or restore a backup");
     }
