@@ -1,10 +1,12 @@
 package org.lockstep.compat.crash;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +31,7 @@ class DeletedOnFullDiskTest {
     @ValueSource(ints = {1, 3})
     void aFailedWriteEndsNoProcessThatHasTheOnlyCopyOfItsFiles(int size, @TempDir Path directory) throws Exception {
         try (SmallDiskServers all = new SmallDiskServers()) {
-            all.start(directory, size, 200, 16);
+            start(all, directory, size, 200, 16);
             List<Path> fillers = failWithDeletedFiles(all);
             ServerProcess first = all.servers.get(0);
 
@@ -60,7 +62,7 @@ class DeletedOnFullDiskTest {
     @Test
     void aServerThatHasStoppedServingKeepsNoReserve(@TempDir Path directory) throws Exception {
         try (SmallDiskServers all = new SmallDiskServers()) {
-            all.start(directory, 1, 400, 128);
+            start(all, directory, 1, 400, 128);
             Path filler = failWithDeletedFiles(all).get(0);
             ServerProcess server = all.servers.get(0);
 
@@ -77,7 +79,7 @@ class DeletedOnFullDiskTest {
     @Test
     void aWaitingServerGivesWayToACopy(@TempDir Path directory) throws Exception {
         try (SmallDiskServers all = new SmallDiskServers()) {
-            all.start(directory, 1, 200, 16);
+            start(all, directory, 1, 200, 16);
             ServerProcess server = all.servers.get(0);
             Path data = data(all, server);
             Path copy = all.disks.get(0).mount().resolve("copy");
@@ -103,13 +105,29 @@ class DeletedOnFullDiskTest {
     @Test
     void aStopDuringTheWaitIsLoggedAsALoss(@TempDir Path directory) throws Exception {
         try (SmallDiskServers all = new SmallDiskServers()) {
-            all.start(directory, 1, 200, 16);
+            start(all, directory, 1, 200, 16);
             failWithDeletedFiles(all);
             ServerProcess server = all.servers.get(0);
 
             server.stop();
             assertTrue(server.log().contains("It loses those that do not fit"), server::logTail);
         }
+    }
+
+    /** A checkpoint that does not fit is tried again, so only the log can fail. It does so once that is armed. */
+    private static void start(SmallDiskServers all, Path directory, int count, int diskMegabytes, int reserveMegabytes)
+            throws IOException {
+        all.customize(options -> {
+            Path mount = all.disks.get(Math.max(0, options.serverId() - 1)).mount();
+            options.environment(assertDoesNotThrow(() -> new NativeShim.Options(mount)
+                    .fail("write:28:1:tail.", arm(all))
+                    .environment()));
+        });
+        all.start(directory, count, diskMegabytes, reserveMegabytes);
+    }
+
+    private static Path arm(SmallDiskServers all) {
+        return all.disks.get(0).mount().resolveSibling("armed");
     }
 
     /** Returns the files that fill the disks, once the first server waits for space. */
@@ -128,12 +146,14 @@ class DeletedOnFullDiskTest {
                     "sh", "-c", "rm \"$0\"/data/lockstep-3/*", disk.mount().toString());
             fillers.add(disk.fillCompletely());
         }
+        Files.createFile(arm(all));
         for (ServerProcess server : all.servers) {
             server.thaw();
         }
-        all.client().delete("/missing", -1, (code, path, context) -> {}, null); // it needs a checkpoint too
+        all.client().delete("/missing", -1, (code, path, context) -> {}, null);
         ServerProcess first = all.servers.get(0);
         Await.until("a write fails", () -> !first.isAlive() || first.log().contains(WAITS));
+        Files.delete(arm(all));
         assertTrue(first.isAlive(), first::logTail);
         Await.until(first, () -> !first.isServing());
         return fillers;

@@ -1,17 +1,13 @@
 package org.lockstep.compat.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.crash.SmallDisk.run;
-import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
@@ -39,8 +35,6 @@ import org.lockstep.fsync.FsyncPolicy;
 @Tag("slow")
 @Tag("root")
 class DiskFullTest {
-    private static final int CLIENTS = 4;
-    private static final int NO_END = 1_000_000;
     private static final int DATA_BYTES = 50_000;
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final long RESERVE_BYTES = 64 << 20;
@@ -62,29 +56,13 @@ class DiskFullTest {
 
     @ParameterizedTest
     @EnumSource(FsyncPolicy.class)
-    void aFullDiskStopsTheServerAndLosesNothing(FsyncPolicy policy) throws Exception {
+    void aFullDiskLosesNothing(FsyncPolicy policy) throws Throwable {
         run("mount", "-o", "remount,size=96m", mount.toString());
         ServerOptions options = new ServerOptions(scratch).set("dataDir", mount.resolve("data").toString())
                 .set("diskReserveBytes", "0");
         Recording.config(policy).forEach(options::set);
-        Workload workload = new Workload(CLIENTS, 1, new WorkloadClient.Options(8, 0, true, DATA_BYTES));
         try (LockstepProcess server = new LockstepProcess(options)) {
-            server.start();
-            workload.start(server.port());
-            CompletableFuture<Integer> load = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return workload.run(NO_END);
-                } catch (IOException e) {
-                    throw new IllegalStateException(e);
-                }
-            });
-            assertNotEquals(0, server.awaitExit(PATIENCE), server::logTail);
-            assertEquals(CLIENTS, load.get());
-            FlushFailureTest.oneLineTellsWhy(server);
-            run("mount", "-o", "remount,size=600m", mount.toString());
-            server.start();
-            workload.connect(server.port());
-            AckCheck.check(server.port(), workload, 0, 0);
+            SmallDisk.runFullAndRestart(server.start(), () -> run("mount", "-o", "remount,size=600m", mount.toString()));
         }
     }
 

@@ -2,6 +2,8 @@ package org.lockstep.compat.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.lockstep.compat.servers.ServerProcess.PATIENCE;
 
@@ -10,11 +12,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.clients.InProcessServer;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
@@ -41,7 +48,7 @@ class FlushFailureTest {
         "durable, flush:5:3", "durable, dsync:5:2", "durable, write:28:4+",
         "durable, write:122:4+",
         "no-sync, flush:5:2", "write-barrier, flush:5:3", "write-barrier, write:28:20+",
-        "durable, flush:5:2:.table", "no-sync, write:28:2:state.manifest",
+        "durable, flush:5:2:.table", "no-sync, write:5:2:state.manifest", "durable, flush:28:2:state.manifest",
     })
     void aFailedFlushOrWriteStopsTheServer(String policy, String fault) throws Exception {
         Workload workload = new Workload(CLIENTS, 1, new WorkloadClient.Options(8, 200, true));
@@ -49,11 +56,31 @@ class FlushFailureTest {
         options.environment(new NativeShim.Options(data).fail(fault, arm).environment());
         try (LockstepProcess server = new LockstepProcess(options)) {
             runUntilItStops(server, workload);
-            assertTrue(!fault.contains(":122:") || server.errors().get(0).contains("disk quota"), server::logTail);
+            assertTrue(!fault.contains(":122:") || server.errors().getLast().contains("disk quota"), server::logTail);
             InProcessServer.embed(options);
             server.start();
             workload.connect(server.port());
             AckCheck.check(server.port(), workload, 0, 0);
+        }
+    }
+
+    /** The log would be next to exceed the quota, so writes are refused without waiting for memory to fill. */
+    @Test
+    void aCheckpointOverAQuotaIsTriedAgain() throws Exception {
+        ServerOptions options = options(FsyncPolicy.DURABLE.key());
+        options.environment(new NativeShim.Options(data).fail("write:122:1+:state.", arm).environment());
+        try (LockstepProcess server = new LockstepProcess(options)) {
+            ZooKeeper client = new ZooKeeper(server.start().connectString(), 30_000, _ -> {});
+            Files.createFile(arm);
+            client.create("/before", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            Await.until(server, () -> server.word("srvr").matches("(?s).*Disk: nearly full.*Out of: disk quota.*"));
+            assertThrows(KeeperException.SystemErrorException.class, () -> client.setData("/before", null, -1));
+            assertNotNull(client.exists("/before", false));
+
+            Files.delete(arm);
+            Await.until(server, () -> !server.word("srvr").contains("Disk: "));
+            client.setData("/before", null, -1);
+            client.close();
         }
     }
 
@@ -112,7 +139,8 @@ class FlushFailureTest {
     }
 
     static void oneLineTellsWhy(Path log) throws IOException {
-        List<String> errors = Files.readAllLines(log).stream().filter(line -> line.contains("ERROR")).toList();
+        List<String> errors = Files.readAllLines(log).stream().filter(line -> line.contains("ERROR"))
+                .filter(line -> !line.contains("has run out of")).toList(); // a checkpoint may fail before the log does
         assertEquals(1, errors.size(), () -> "one line must say why it stopped: " + errors);
         assertTrue(errors.get(0).contains("lockstep-3"), "the line names the place: " + errors.get(0));
     }

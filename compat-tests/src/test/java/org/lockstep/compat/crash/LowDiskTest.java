@@ -343,7 +343,7 @@ class LowDiskTest {
                 local.close();
             }
             server.stop();
-            return !server.log().contains("no space left");
+            return !server.log().contains("no space left") && !server.log().contains("has run out of");
         }
         return false;
     }

@@ -45,7 +45,7 @@ class OtherPlatformsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"XFS", "BTRFS"})
-    void aDiskThatRunsFullUnderLoadLosesNothing(FileSystem type) throws Exception {
+    void aDiskThatRunsFullUnderLoadLosesNothing(FileSystem type) throws Throwable {
         try (SmallDisk disk = new SmallDisk(scratch, DISK_MEGABYTES, type);
                 LockstepProcess server = new LockstepProcess(disk.use(new ServerOptions(scratch))
                         .set("checkpointBytes", "1m")
@@ -53,15 +53,12 @@ class OtherPlatformsTest {
             loadKillAndCheck(server);
 
             Path filler = disk.fillCompletely();
-            FutureTask<Integer> load = new FutureTask<>(() -> workload.run(1_000_000));
-            new Thread(load).start();
-            assertEquals(16, server.awaitExit(PATIENCE), server::logTail);
-            assertEquals(CLIENTS, load.get());
-            assertTrue(server.errors().get(0).contains("no space left"), server::logTail);
-
-            Files.delete(filler);
-            SmallDisk.run("sync", "-f", disk.mount().toString());
-            restartAndCheck(server);
+            SmallDisk.runFullAndRestart(server, () -> {
+                Files.delete(filler);
+                SmallDisk.run("sync", "-f", disk.mount().toString());
+            });
+            workload.connect(server.port());
+            AckCheck.check(server.port(), workload, 0, 0);
         }
     }
 

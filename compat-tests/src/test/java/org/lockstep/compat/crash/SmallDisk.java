@@ -1,6 +1,7 @@
 package org.lockstep.compat.crash;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -12,7 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.function.Executable;
 import org.lockstep.compat.clients.Await;
 import org.lockstep.compat.servers.FourLetterWord;
 import org.lockstep.compat.servers.ServerOptions;
@@ -138,6 +146,34 @@ final class SmallDisk implements AutoCloseable {
     static long metric(ServerProcess server, String name) throws IOException {
         return Long.parseLong(FourLetterWord.monitor(server.host(), server.port(), MONITOR_TIMEOUT_MILLIS)
                 .get(name));
+    }
+
+    /**
+     * Creates znodes until the full disk refuses a checkpoint or the log. Then it kills the server, runs {@code
+     * freeSpace}, and requires that the next start has them all.
+     */
+    static void runFullAndRestart(ServerProcess server, Executable freeSpace) throws Throwable {
+        byte[] value = new byte[50_000];
+        new Random(1).nextBytes(value);
+        AtomicInteger created = new AtomicInteger();
+        ZooKeeper writer = new ZooKeeper(server.connectString(), 30_000, _ -> {});
+        assertThrows(KeeperException.class, () -> {
+            while (true) {
+                writer.create("/full" + created, value, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                created.incrementAndGet();
+            }
+        });
+        Await.until("the cause", () -> server.errors().toString().matches(".*(no space left|run out of space).*"));
+        server.kill();
+        writer.close();
+
+        freeSpace.execute();
+        server.start();
+        ZooKeeper reader = new ZooKeeper(server.connectString(), 30_000, _ -> {});
+        for (int i = 0; i < created.get(); i++) {
+            assertArrayEquals(value, reader.getData("/full" + i, false, null));
+        }
+        reader.close();
     }
 
     static void run(String... command) throws IOException {

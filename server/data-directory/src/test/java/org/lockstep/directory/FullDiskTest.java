@@ -117,7 +117,7 @@ class FullDiskTest {
     }
 
     @Test
-    void aCheckpointFailsWithAClearWordAndLeavesTheOneBefore() {
+    void aCheckpointThatDoesNotFitChangesNothingAndAnotherMayFollow() {
         try (DataDirectory directory = openDirectory(small);
                 StateStore state = StateStore.open(directory, new MetricRegistry())) {
             state.write(new StoreFixtures.MapCheckpoint("m1").node("/a", StoreFixtures.node(1, null)));
@@ -127,12 +127,12 @@ class FullDiskTest {
             }
             LogFailedException failure = assertThrows(LogFailedException.class, () -> state.write(large));
             assertTrue(failure.getMessage().contains("no space left"), failure.getMessage());
-            assertEquals(failure,
-                    assertThrows(LogFailedException.class, () -> state.write(new StoreFixtures.MapCheckpoint("m3"))).getCause());
+            assertEquals("m1", new String(state.mark()));
+            state.write(new StoreFixtures.MapCheckpoint("m3")); // the unfinished files have given their space back
         }
         try (DataDirectory directory = openDirectory(small);
                 StateStore state = StateStore.open(directory, new MetricRegistry())) {
-            assertEquals("m1", new String(state.mark()));
+            assertEquals("m3", new String(state.mark()));
             assertEquals(1, state.find("/a").version);
         }
     }

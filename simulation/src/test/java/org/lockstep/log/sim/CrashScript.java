@@ -2,6 +2,7 @@ package org.lockstep.log.sim;
 
 import java.io.IOException;
 import java.util.Collections;
+import java.util.function.Consumer;
 import org.lockstep.directory.FileCheck;
 import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.log.sim.VolatileDisk.Loss;
@@ -78,6 +79,29 @@ enum CrashScript {
     FIRST_STATE(CrashScript::createFirstState),
     CHECKPOINT(run -> interruptCheckpoint(run, Loss.EVERYTHING)),
     CHECKPOINT_WITH_REORDERED_NAMES(run -> interruptCheckpoint(run, Loss.ALL_BUT_THE_LAST_NAME)),
+    CHECKPOINT_WITHOUT_INODES(run -> retryCheckpoint(run, run::withoutInodes)),
+    CHECKPOINT_OVER_A_QUOTA(run -> retryCheckpoint(run, run::overQuota)),
+    POWER_LOSS_WITHOUT_INODES(run -> {
+        run.process(server -> {
+            storeFirstState(server);
+            write(server, 2, 70_000);
+            run.withoutInodes(() -> server.state().checkpoint(server.lastDurable()));
+        });
+        run.losePower(Loss.ALL_BUT_THE_LAST_NAME);
+    }),
+    MERGES_WITHOUT_INODES(run -> run.process(server -> {
+        server.installView();
+        checkpoint(server, 12, 300_000);
+        checkpoint(server, 9, 10);
+        run.withoutInodes(server.state()::mergeSome);
+        server.state().mergeAll();
+        server.state().requireNoLeak();
+    })),
+    FSYNC_THAT_REPORTS_A_FULL_DISK(run -> run.process(server -> {
+        storeFirstState(server);
+        write(server, 2, 70_000);
+        run.fillTheDiskInAnyFsync(() -> server.state().checkpoint(server.lastDurable()));
+    })),
     SMALL_RUNS_ON_A_LARGE_BASE(run -> run.process(server -> {
         server.installView();
         for (int i = 0; i < 12; i++) {
@@ -260,6 +284,21 @@ enum CrashScript {
         leaveOldState(run);
         run.crashDuringTheStart();
         run.losePower(loss);
+    }
+
+    private static void retryCheckpoint(ScriptRun run, Consumer<Runnable> withoutSpace) throws IOException {
+        run.process(server -> {
+            storeFirstState(server);
+            write(server, 2, 70_000);
+            Runnable attempt = () -> server.state().checkpoint(server.lastDurable());
+            withoutSpace.accept(attempt);
+            server.state().requireNoLeak();
+            write(server, 2, 100);
+            attempt.run();
+            server.state().requireCheckpoint(server.lastDurable());
+            server.deleteCheckpointedSlots();
+        });
+        run.losePower(Loss.EVERYTHING);
     }
 
     private static void deleteFilesInUse(ScriptRun run) throws IOException {

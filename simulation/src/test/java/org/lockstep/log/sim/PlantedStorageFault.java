@@ -101,6 +101,30 @@ enum PlantedStorageFault {
     FILES_DELETED_BEFORE_THE_MANIFEST_IS_WRITTEN(
             "is damaged: it is missing",
             edit("store/lsm/Versions", "Manifest.write(", "replace(next); deleteUnused(); Manifest.write(")),
+    /** Releases up to 0.9.0 had this one. */
+    LACK_OF_INODES_IS_FATAL(
+            CrashScript.CHECKPOINT_WITHOUT_INODES,
+            "a lack of space stops the server",
+            edit("files/GuardedFiles", "NoSpaceException.classify(file, e, false)", "e")),
+    CHECKPOINT_WITHOUT_A_MANIFEST_COUNTS(
+            CrashScript.POWER_LOSS_WITHOUT_INODES,
+            "the state is at",
+            edit(
+                    "store/lsm/Versions",
+                    "throw LmdbEnv.failed(names.directory(), \"write the manifest in\", e);",
+                    "replace(next);")),
+    FAILED_CHECKPOINT_KEEPS_ITS_FILES(
+            CrashScript.CHECKPOINT_OVER_A_QUOTA,
+            "a file has leaked",
+            edit("store/lsm/Merger", "versions.deleteUncommitted();", "")),
+    FAILED_FSYNC_IS_TRIED_AGAIN(
+            CrashScript.FSYNC_THAT_REPORTS_A_FULL_DISK,
+            "goes on after a failed fsync",
+            edit(
+                    "files/DurableFiles",
+                    "syncDirectory(file.getParent());",
+                    "try { syncDirectory(file.getParent()); }"
+                            + " catch (IOException e) { throw NoSpaceException.classify(file, e, true); }")),
     RUN_DROPPED_BEFORE_EVERY_RANGE_HAS_MERGED_IT("znode .* is wrong", edit("store/lsm/Version", ".min()", ".max()")),
     COMBINED_RUN_LOSES_DELETIONS(
             CrashScript.SMALL_RUNS_ON_A_LARGE_BASE,

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.ensemble.sim.LevelPlan;
 import org.lockstep.files.DataDirectoryException;
@@ -126,6 +127,36 @@ public final class ScriptRun implements Consumer<String> {
         mayFail(steps);
         reachedPoint = machine.disk.hasFailedFsync();
         machine.disk.failFsync(Long.MAX_VALUE);
+    }
+
+    /** Runs these steps on a disk that has no inodes left from any point on. They must not fail. */
+    void withoutInodes(Runnable steps) {
+        withoutSpace(machine.disk::failCreations, steps);
+    }
+
+    /** The same with a quota that refuses all writes. */
+    void overQuota(Runnable steps) {
+        withoutSpace(machine.disk::failWrites, steps);
+    }
+
+    private void withoutSpace(LongConsumer failFrom, Runnable steps) {
+        failFrom.accept(point);
+        try {
+            steps.run();
+        } catch (LogFailedException e) {
+            Violation.require(false, "a lack of space stops the server: %s", e);
+        }
+        reachedPoint = machine.disk.ranFull();
+        failFrom.accept(Long.MAX_VALUE);
+    }
+
+    /** Makes any one fsync of these steps report a full disk, and requires that they fail. */
+    void fillTheDiskInAnyFsync(Runnable steps) {
+        machine.disk.blameSpaceForFailedFsyncs();
+        failAnyFsync(() -> {
+            steps.run();
+            Violation.require(!machine.disk.hasFailedFsync(), "the server goes on after a failed fsync");
+        });
     }
 
     /** Runs steps that the server may refuse after {@link #failAnyFsync}. */

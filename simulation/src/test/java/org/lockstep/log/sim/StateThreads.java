@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.lockstep.directory.FileCheck;
+import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.Slot;
 import org.lockstep.files.DataFiles;
 import org.lockstep.files.FeatureLevelMark;
+import org.lockstep.files.NoSpaceException;
 import org.lockstep.log.sim.History.Transfer;
 import org.lockstep.log.sim.Scheduler.Step;
 import org.lockstep.replica.disk.Positions;
@@ -139,7 +141,7 @@ final class StateThreads implements AutoCloseable {
         history.received = null;
     }
 
-    private void requireNoLeak() {
+    void requireNoLeak() {
         try {
             List<Path> files = TableFiles.list(directory);
             long bytes =
@@ -195,11 +197,24 @@ final class StateThreads implements AutoCloseable {
         history.state.verify(state);
     }
 
+    /** For a disk on which they never end. */
+    void mergeSome() {
+        for (int steps = 0; steps < 10 && state.isMergeDue(); steps++) {
+            mergeStep();
+        }
+    }
+
     void mergeAll() {
         for (int steps = 0; state.isMergeDue(); steps++) {
             Violation.require(steps < 1000, "merges do not end");
             mergeStep();
         }
+    }
+
+    /** Requires that the stored state has all up to {@code stable}. */
+    void requireCheckpoint(Position stable) {
+        Violation.require(!isAhead(stable), "the checkpoint is still not written");
+        history.state.verify(state);
     }
 
     /** Runs the fetch that was made the last time, perhaps for files or a state that are gone by now. */
@@ -219,7 +234,15 @@ final class StateThreads implements AutoCloseable {
         List<Slot> slots = history.log.between(history.state.position(), stable);
         Slot last = slots.get(Math.min(slots.size(), workload.maxSlotsPerCheckpoint()) - 1);
         history.nextState = history.stateAt(last.position());
-        state.writeWithoutMerging(history.nextState);
+        try {
+            state.writeWithoutMerging(history.nextState);
+        } catch (LogFailedException e) {
+            if (NoSpaceException.behind(e) == null) {
+                throw e;
+            }
+            history.nextState = null; // it is tried again, and no crash may bring it back meanwhile
+            return;
+        }
         history.checkpointed();
         fetch();
     }

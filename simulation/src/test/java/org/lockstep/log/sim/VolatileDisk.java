@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.CopyOption;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -59,6 +60,9 @@ final class VolatileDisk {
     private final List<DirectoryChange> directoryChanges = new ArrayList<>();
     private long freeBytes = Long.MAX_VALUE;
     private boolean ranFull;
+    private long creationsUntilFull = Long.MAX_VALUE;
+    private long writesUntilFull = Long.MAX_VALUE;
+    private String fsyncError = "Input/output error";
     private long fsyncsUntilFailure = Long.MAX_VALUE;
     private int deletions;
 
@@ -83,6 +87,23 @@ final class VolatileDisk {
         return freeBytes;
     }
 
+    /** From this new file on, no inode is left. The next one is number 1. */
+    void failCreations(long number) {
+        creationsUntilFull = number;
+        ranFull = false;
+    }
+
+    /** From this write on, a quota is exceeded, which the free space does not show. The next one is number 1. */
+    void failWrites(long number) {
+        writesUntilFull = number;
+        ranFull = false;
+    }
+
+    /** A file system that allocates late reports a full disk only then. */
+    void blameSpaceForFailedFsyncs() {
+        fsyncError = "No space left on device";
+    }
+
     /** Whether a write has failed for lack of space. */
     boolean ranFull() {
         return ranFull;
@@ -95,7 +116,7 @@ final class VolatileDisk {
 
     void countFsync() throws IOException {
         if (--fsyncsUntilFailure == 0) {
-            throw new IOException("Input/output error");
+            throw new IOException(fsyncError);
         }
     }
 
@@ -105,6 +126,10 @@ final class VolatileDisk {
 
     FileChannel open(Path path, OpenOption... options) throws IOException {
         boolean existed = Files.exists(path);
+        if (!existed && --creationsUntilFull <= 0) {
+            ranFull = true;
+            throw new FileSystemException(path.toString(), null, "No space left on device");
+        }
         if (existed && List.of(options).contains(StandardOpenOption.TRUNCATE_EXISTING)) {
             file(path).truncate(0);
         }
@@ -127,6 +152,10 @@ final class VolatileDisk {
 
     /** Sometimes writes only the first pages, as a process does that is killed in the middle. */
     int write(FileChannel channel, ByteBuffer source, long offset) throws IOException {
+        if (--writesUntilFull <= 0) {
+            ranFull = true;
+            throw new IOException("Disk quota exceeded");
+        }
         int length = source.remaining();
         if (length > PAGE_BYTES && random.nextInt(8) == 0) {
             length = PAGE_BYTES * (1 + random.nextInt(length / PAGE_BYTES));

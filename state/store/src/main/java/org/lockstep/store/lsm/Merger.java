@@ -11,8 +11,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.LogFailedException;
 import org.lockstep.files.DiskSpace;
 import org.lockstep.files.IoBudget;
+import org.lockstep.files.NoSpaceException;
 import org.lockstep.files.Shortage;
 import org.lockstep.store.common.NodeRecords;
 import org.lockstep.store.table.Lookup;
@@ -118,11 +120,12 @@ final class Merger implements AutoCloseable {
     boolean step() throws IOException {
         try {
             return tryStep();
-        } catch (IOException e) {
-            if (!Shortage.isCauseOf(e)) {
+        } catch (IOException | LogFailedException e) {
+            Throwable cause = e instanceof IOException ? e : NoSpaceException.behind(e);
+            if (cause == null || !Shortage.isCauseOf(cause)) {
                 throw e;
             }
-            giveUp(0);
+            giveUp("for lack of " + Shortage.of(versions.directory(), cause));
             return true;
         } finally {
             writtenBytes = merges.stream().mapToLong(Merge::writtenBytes).sum();
@@ -157,7 +160,7 @@ final class Merger implements AutoCloseable {
             }
             advance(sweep);
         } else if (space.stateBytes() < marginBytes) {
-            giveUp(space.stateBytes());
+            giveUp(withFree(space));
         } else {
             continueMerge(space);
         }
@@ -206,7 +209,7 @@ final class Merger implements AutoCloseable {
         } else if (policy.sweepFits()) {
             return new Sweep(versions, Keys.FIRST, null);
         } else {
-            warnOfSpace(space.stateBytes());
+            warnOfSpace(withFree(space));
         }
         return group == null ? null : new Sweep(versions, group, Keys.after(group));
     }
@@ -253,22 +256,31 @@ final class Merger implements AutoCloseable {
         }
     }
 
-    /** A sweep goes on with its next range, which may shrink. */
-    private void giveUp(long free) throws IOException {
+    /** Deletes all that is not committed. A sweep goes on with its next range, which may shrink. */
+    void discardUnfinished() throws IOException {
         close();
+        versions.deleteUnused();
         versions.deleteUncommitted();
         owedBytes = 0;
-        retryAt = nanoTime.getAsLong() + RETRY_NANOS;
-        warnOfSpace(free);
     }
 
-    private void warnOfSpace(long free) {
+    private void giveUp(String reason) throws IOException {
+        discardUnfinished();
+        retryAt = nanoTime.getAsLong() + RETRY_NANOS;
+        warnOfSpace(reason);
+    }
+
+    private static String withFree(DiskSpace space) {
+        return "with " + (space.stateBytes() >> 20) + " MB free";
+    }
+
+    private void warnOfSpace(String reason) {
         if (!lacksSpace) {
             lacksSpace = true;
             LOG.warn(
-                    "The state's tables cannot be merged with {} MB free in {}, so outdated data keeps its space. Free up"
+                    "The state's tables cannot be merged {} in {}, so outdated data keeps its space. Free up"
                             + " disk space, or delete znodes",
-                    free >> 20,
+                    reason,
                     versions.directory());
         }
     }

@@ -19,6 +19,7 @@ import org.lockstep.files.FreeBytes;
 import org.lockstep.files.IoBudget;
 import org.lockstep.files.LmdbEnv;
 import org.lockstep.files.MetaPages;
+import org.lockstep.files.NoSpaceException;
 import org.lockstep.state.Checkpoint;
 import org.lockstep.state.Fetches;
 import org.lockstep.state.Node;
@@ -206,7 +207,8 @@ public abstract class TableStore implements StateBase, AutoCloseable {
     /**
      * Writes {@code checkpoint} atomically and durably.
      *
-     * @throws LogFailedException if the disk fails; the process must then stop
+     * @throws LogFailedException if the disk fails; the process must then stop. Only if a {@link NoSpaceException} is
+     *     {@linkplain NoSpaceException#behind behind} it, nothing has changed, and the call may be repeated
      */
     public void writeWithoutMerging(Checkpoint checkpoint) {
         modify("write a checkpoint to", () -> merger.added(checkpoints.write(checkpoint)));
@@ -235,7 +237,11 @@ public abstract class TableStore implements StateBase, AutoCloseable {
         try {
             runAndExplain(doing, modification);
         } catch (RuntimeException | Error e) {
-            writeFailure = e;
+            if (NoSpaceException.behind(e) == null) {
+                writeFailure = e;
+            } else {
+                modify("delete unfinished tables in", merger::discardUnfinished);
+            }
             throw e;
         }
     }

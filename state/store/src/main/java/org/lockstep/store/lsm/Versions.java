@@ -22,6 +22,7 @@ import org.lockstep.files.DurableFiles;
 import org.lockstep.files.FileRestorer;
 import org.lockstep.files.GuardedFiles;
 import org.lockstep.files.LmdbEnv;
+import org.lockstep.files.NoSpaceException;
 import org.lockstep.store.table.BlockSizes;
 import org.lockstep.store.table.Pacing;
 import org.lockstep.store.table.StoredFile;
@@ -199,7 +200,7 @@ final class Versions implements AutoCloseable {
 
     /**
      * Makes {@code next} the current version, durably if the state is published. A failure leaves it open which is
-     * stored.
+     * stored, unless it is a {@link NoSpaceException}: the new files are then left to {@link #deleteUnused}.
      */
     void commit(Version next) {
         files.addAll(next.files());
@@ -218,6 +219,11 @@ final class Versions implements AutoCloseable {
             blockSizes = BlockSizes.of(next.files());
             deleteUnused();
             adaptReadAhead();
+        } catch (NoSpaceException e) {
+            synchronized (manifestLock) {
+                storedLabel = labelOf(storedNextNumber, stored.mark());
+            }
+            throw LmdbEnv.failed(names.directory(), "write the manifest in", e);
         } catch (IOException e) {
             failed = next;
             throw LmdbEnv.failed(names.directory(), "replace the manifest in", e);

@@ -58,9 +58,7 @@ final class FileOutput implements AutoCloseable {
     private void flush() throws IOException {
         buffer.flip();
         parity.add(buffer.array(), buffer.limit());
-        while (buffer.hasRemaining()) {
-            channel.write(buffer);
-        }
+        GuardedFiles.write(path, channel, buffer);
         unsyncedBytes += buffer.limit();
         pacing.spend(buffer.limit());
         buffer.clear();
