@@ -163,7 +163,7 @@ final class SmallDisk implements AutoCloseable {
                 created.incrementAndGet();
             }
         });
-        Await.until("the cause", () -> server.errors().toString().matches(".*(no space left|run out of space).*"));
+        Await.until("the cause", () -> server.errors().toString().matches("(?s).*(no space left|out of space).*"));
         server.kill();
         writer.close();
 
