@@ -14,7 +14,6 @@ import org.lockstep.node.DiskOwnership;
 import org.lockstep.node.StartRefusedException;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleConfig;
-import org.lockstep.server.config.MembersFile;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.doctor.RunningServer;
 import org.lockstep.server.handover.HandoverException;
@@ -74,9 +73,7 @@ public final class StartCheck {
             return owner == ensemble.myId();
         }
         try {
-            MembersFile file = ensemble.membersFile();
-            MembersFile.Members members = file == null ? null : file.read();
-            return members == null || members.voterIds().size() == 1;
+            return ensemble.membersFile() == null || ensemble.membersFile().voterCount() == 1;
         } catch (IOException _) {
             return true;
         }

@@ -104,6 +104,11 @@ public final class MembersFile {
         return new Members(UUID.fromString(content.group("ensemble")), voterIds, addresses);
     }
 
+    /** How many voters the ensemble had, whatever zoo.cfg lists now. */
+    public long voterCount() throws IOException {
+        return match(CONTENT, Files.readString(path)).group("voters").lines().count();
+    }
+
     private boolean sharesAServer(String earlierList) {
         List<String> earlier = List.of(earlierList.split(","));
         return earlierList.equals(configuredList)
