@@ -40,7 +40,8 @@ class PrometheusTest {
     /** What ZooKeeper's own alert rules ask for. */
     private static final List<String> OF_ZOOKEEPERS_RULES = List.of("znode_count", "num_alive_connections", "approximate_data_size",
             "watch_count", "increase(election_time_count[5m])", "open_file_descriptor_count", "rate(fsynctime_sum[1m])",
-            "rate(snapshottime_sum[5m])", "avg_latency", "jvm_memory_bytes_used / jvm_memory_bytes_max", "up");
+            "rate(snapshottime_sum[5m])", "avg_latency", "jvm_memory_bytes_used / jvm_memory_bytes_max", "up",
+            "jvm_memory_used_bytes / jvm_memory_max_bytes", "rate(commit_count_total[1m]) + rate(commit_count[1m])");
 
     @TempDir
     static Path directory;

@@ -69,16 +69,21 @@ final class MonitoredServer {
 
     /** The samples by name and labels, as in {@code name{key="a"}}. */
     Map<String, Double> prometheus() throws IOException {
-        HttpURLConnection http = open(metricsPort, "/metrics");
-        assertEquals(200, http.getResponseCode());
         Map<String, Double> samples = new HashMap<>();
-        for (String line : new String(body(http), StandardCharsets.UTF_8).split("\n")) {
+        for (String line : scrape()) {
             int blank = line.lastIndexOf(' ');
             if (!line.startsWith("#")) {
                 assertNull(samples.put(line.substring(0, blank), Double.valueOf(line.substring(blank + 1))), line);
             }
         }
         return samples;
+    }
+
+    /** The lines of the Prometheus page. */
+    String[] scrape() throws IOException {
+        HttpURLConnection http = open(metricsPort, "/metrics");
+        assertEquals(200, http.getResponseCode());
+        return new String(body(http), StandardCharsets.UTF_8).split("\n");
     }
 
     Map<?, ?> command(String name) throws IOException {

@@ -56,6 +56,7 @@ final class StockMonitors {
         monitors.datadog();
         monitors.assertNumbers("telegraf", server.mntr());
         monitors.grafana();
+        ZooKeeperScrape.assertIsPartOf(server.scrape(), monitors.mode);
     }
 
     private void zabbix() throws IOException {

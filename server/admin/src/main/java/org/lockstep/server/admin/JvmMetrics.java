@@ -3,6 +3,7 @@ package org.lockstep.server.admin;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ClassLoadingMXBean;
+import java.lang.management.CompilationMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
@@ -16,12 +17,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.metrics.OptionalFacility;
 
-/** The metrics of the JVM and the process, under the names that ZooKeeper's Prometheus provider exports. */
+/** The metrics of the JVM and the process, under the names of ZooKeeper's Prometheus provider in 3.9 and 3.10. */
 @NullMarked
 public final class JvmMetrics {
     private static final double MILLIS_PER_SECOND = 1e3;
@@ -100,14 +102,32 @@ public final class JvmMetrics {
 
     private void memory(String what, ToLongFunction<MemoryUsage> part) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-        String areas = "jvm_memory_bytes_" + what;
-        sink.metric(areas, "gauge", "JVM memory by area: " + what);
-        sink.sample(areas, label("area", "heap"), part.applyAsLong(memory.getHeapMemoryUsage()));
-        sink.sample(areas, label("area", "nonheap"), part.applyAsLong(memory.getNonHeapMemoryUsage()));
-        String pools = "jvm_memory_pool_bytes_" + what;
-        sink.metric(pools, "gauge", "JVM memory by pool: " + what);
+        for (String name : List.of("jvm_memory_bytes_" + what, "jvm_memory_" + what + "_bytes")) {
+            sink.metric(name, "gauge", "JVM memory by area: " + what);
+            sink.sample(name, label("area", "heap"), part.applyAsLong(memory.getHeapMemoryUsage()));
+            sink.sample(name, label("area", "nonheap"), part.applyAsLong(memory.getNonHeapMemoryUsage()));
+        }
+        for (String name : List.of("jvm_memory_pool_bytes_" + what, "jvm_memory_pool_" + what + "_bytes")) {
+            pools(name, "JVM memory by pool: " + what, MemoryPoolMXBean::getUsage, part);
+        }
+        pools(
+                "jvm_memory_pool_collection_" + what + "_bytes",
+                "JVM memory by pool after its last collection: " + what,
+                MemoryPoolMXBean::getCollectionUsage,
+                part);
+    }
+
+    private void pools(
+            String name,
+            String help,
+            Function<MemoryPoolMXBean, @Nullable MemoryUsage> usageOf,
+            ToLongFunction<MemoryUsage> part) {
+        sink.metric(name, "gauge", help);
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-            sink.sample(pools, label("pool", pool.getName()), part.applyAsLong(pool.getUsage()));
+            MemoryUsage usage = usageOf.apply(pool);
+            if (usage != null) {
+                sink.sample(name, label("pool", pool.getName()), part.applyAsLong(usage));
+            }
         }
     }
 
@@ -170,20 +190,27 @@ public final class JvmMetrics {
         return threadIds == null ? 0 : threadIds.length;
     }
 
+    @SuppressWarnings("deprecation") // finalization
     private void runtime() {
+        int unfinalized = ManagementFactory.getMemoryMXBean().getObjectPendingFinalizationCount();
+        gauge("jvm_memory_objects_pending_finalization", "Objects that wait for their finalizer", unfinalized);
         ClassLoadingMXBean classes = ManagementFactory.getClassLoadingMXBean();
         gauge("jvm_classes_loaded", "Loaded classes", classes.getLoadedClassCount());
+        gauge("jvm_classes_currently_loaded", "Loaded classes", classes.getLoadedClassCount());
         single("jvm_classes_loaded_total", "counter", "Classes ever loaded", classes.getTotalLoadedClassCount());
         single("jvm_classes_unloaded_total", "counter", "Classes unloaded", classes.getUnloadedClassCount());
-        sink.metric("jvm_info", "gauge", "JVM version info");
-        sink.sample(
-                "jvm_info",
-                String.join(
-                        ",",
-                        label("version", System.getProperty("java.runtime.version", "")),
-                        label("vendor", System.getProperty("java.vm.vendor", "")),
-                        label("runtime", System.getProperty("java.runtime.name", ""))),
-                1L);
+        CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+        double compiled = compiler == null ? 0 : compiler.getTotalCompilationTime() / MILLIS_PER_SECOND;
+        single("jvm_compilation_time_seconds_total", "counter", "Time spent in compilation", compiled);
+        String labels = String.join(
+                ",",
+                label("version", System.getProperty("java.runtime.version", "")),
+                label("vendor", System.getProperty("java.vm.vendor", "")),
+                label("runtime", System.getProperty("java.runtime.name", "")));
+        for (String name : List.of("jvm_info", "jvm_runtime_info")) {
+            sink.metric(name, "gauge", "JVM version info");
+            sink.sample(name, labels, 1L);
+        }
     }
 
     private void gauge(String name, String help, long value) {

@@ -15,6 +15,7 @@ import org.lockstep.server.admin.Figure.Kind;
 final class ZeroMetrics {
     private static final SummarySnapshot EMPTY = new Summary().snapshot();
     private static final String NO_CACHE = "there is no response cache";
+    private static final String NO_FORWARDING = "no request is forwarded to a leader";
     private static final String NO_POOL = "there is no pool of worker threads";
     private static final String NO_OBSERVER_MASTER = "members feed observers without an ObserverMaster";
 
@@ -27,6 +28,9 @@ final class ZeroMetrics {
             zero("time_waiting_empty_pool_in_commit_processor_read_ms", SUMMARY, NO_POOL),
             zero("om_proposal_process_time_ms", DETAILED_SUMMARY, NO_OBSERVER_MASTER),
             zero("om_commit_process_time_ms", DETAILED_SUMMARY, NO_OBSERVER_MASTER),
+            zero("learner_request_processor_queue_size", SUMMARY, NO_FORWARDING),
+            zero("skip_learner_request_to_next_processor_count", COUNTER, NO_FORWARDING),
+            zero("requests_not_forwarded_to_commit_processor", COUNTER, "there is no commit processor"),
             zero("add_dead_watcher_stall_time", COUNTER, "closing a connection never waits for the watch cleanup"),
             zero("quit_leading_due_to_disloyal_voter", COUNTER, "no leader is elected"),
             zero("unrecoverable_error_count", COUNTER, "such an error ends the process"));

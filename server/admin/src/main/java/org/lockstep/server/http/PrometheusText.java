@@ -9,8 +9,8 @@ import org.lockstep.server.admin.JvmMetrics;
 import org.lockstep.server.admin.NamespaceTotals;
 
 /**
- * The text that Prometheus scrapes. ZooKeeper's figures have its names and types; Lockstep's own distributions are histograms, which
- * can be added up over servers, with a bucket for each power of two.
+ * The text that Prometheus scrapes. ZooKeeper's figures have the names and types of both 3.9 and 3.10; Lockstep's own distributions are
+ * histograms, which can be added up over servers, with a bucket for each power of two.
  */
 final class PrometheusText implements JvmMetrics.Sink {
     static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -52,6 +52,10 @@ final class PrometheusText implements JvmMetrics.Sink {
         } else if (reading.value() instanceof Number number) {
             metric(name, figure.kind() == Figure.Kind.COUNTER ? "counter" : "gauge", help(figure));
             sample(name, "", number.doubleValue());
+            if (figure.kind() == Figure.Kind.COUNTER && !name.endsWith("_total")) {
+                metric(name + "_total", "counter", "The name of " + name + " from ZooKeeper 3.10 on");
+                sample(name + "_total", "", number.doubleValue());
+            }
         }
     }
 
@@ -60,6 +64,7 @@ final class PrometheusText implements JvmMetrics.Sink {
         quantile(name, "0.5", summary, figure.perUnit());
         if (figure.kind() == Figure.Kind.DETAILED_SUMMARY) {
             quantile(name, "0.9", summary, figure.perUnit());
+            quantile(name, "0.95", summary, figure.perUnit());
             quantile(name, "0.99", summary, figure.perUnit());
         }
         sample(name + "_count", "", summary.count());
