@@ -31,6 +31,7 @@ public class OutdatedViewTest {
     private static final String LIVES = "lives && ViewRecord.isOutdated(decided)";
     private static final String FOLLOWS = "ViewRecord.isOutdated(decided)) {\n            follower";
     private static final String JOINS = "!isNear || ViewRecord.isOutdated(decided)";
+    private static final String HELD_BACK = "return ViewRecord.isOutdated(view)";
     private static final List<SourceEdit> OLD_RELEASE = List.of(
             edit("context/SettingsExchange", "List<ServerSettings> known = known(voterIds);", """
                     int old = %s;
@@ -38,9 +39,16 @@ public class OutdatedViewTest {
                         return old == 1 ? null : SharedSettings.of(old, context.options.policy());
                     }
                     List<ServerSettings> known = known(voterIds);""".formatted(LEVEL)),
+            edit("context/SettingsExchange", "own = new Message.Settings(settings);", """
+                    int old = %s;
+                    SharedSettings held = settings.wanted().withFeatureLevel(Math.max(old, 2));
+                    own = new Message.Settings(
+                            old == 0 ? settings : new ServerSettings(held, settings.activation(), settings.details()));
+                    """.formatted(LEVEL)),
             edit("context/SettingsExchange", "if (silent == null)", "if (silent == null || settings == null)"),
             edit("election/ViewChoice", "mayHaveRival ?", """
                     mayHaveRival && settings != null && settings.featureLevel() >= SharedSettings.LEVEL_HISTORIES ?"""),
+            edit("context/SettingsExchange", HELD_BACK, HELD_BACK + " && " + LEVEL + " == 0"),
             edit("member/Lifecycle", LIVES, LEVEL + " == 0 && " + LIVES),
             edit("following/Outside", FOLLOWS, LEVEL + " == 0 && " + FOLLOWS),
             edit("following/Outside", JOINS, JOINS + " && " + LEVEL + " == 0"));
@@ -70,6 +78,7 @@ public class OutdatedViewTest {
                         "context/SettingsExchange",
                         "levelOf(previous), SharedSettings.LEVEL_OLDEST_SERVED",
                         "levelOf(previous), 2")),
+        IGNORES_THE_OTHERS_LIMIT("the level rises", edit("context/SettingsExchange", HELD_BACK, "return false")),
         LIVES_IN_OLD_VIEW("serves at feature level", edit("member/Lifecycle", LIVES, "false")),
         FOLLOWS_OLD_VIEW(
                 "serves at feature level", edit("following/Outside", FOLLOWS, "false) {\n            follower"));
@@ -148,6 +157,7 @@ public class OutdatedViewTest {
         run.start(all);
         run.simulation.runUntil(run.simulation.now() + 3 * SECOND, () -> {
             requireServedLevel(run, serverId);
+            Checker.require(!run.node(serverId).serves(), "the level rises past the others' limit");
             return false;
         });
     }

@@ -112,6 +112,13 @@ public final class SettingsExchange {
         return (complete || current == null ? wanted : wanted.stricter(current)).withFeatureLevel(level);
     }
 
+    /** Whether a running server allows no level that this release serves. It must then choose the successor. */
+    public boolean isHeldBack(ViewRecord view) {
+        return ViewRecord.isOutdated(view)
+                && known(List.copyOf(context.electorate.serverIds())).stream()
+                        .anyMatch(server -> server.wanted().featureLevel() < SharedSettings.LEVEL_OLDEST_SERVED);
+    }
+
     /** These settings, or stricter ones if that future member wanted them before it fell silent. */
     public SharedSettings heeding(MemberId member, SharedSettings settings) {
         Peers.Peer peer = context.peers.of(member.serverId());

@@ -115,7 +115,7 @@ public final class ViewChoice {
             }
             return live(live).contains(context.self) ? carryOver(votes, live) : null;
         }
-        return live.isEmpty() ? restart(votes, patient) : new Proposal(null, List.of());
+        return live.isEmpty() && !context.settings.isHeldBack(previous) ? restart(votes, patient) : new Proposal(null, List.of());
     }
 
     /** Whether this many promises allow a choice. */

@@ -284,7 +284,7 @@ public final class Outside {
 
     /** Why this process has the role {@code outside}, which is one of those that it chooses itself. */
     public String explain(Role outside, ViewRecord decided) {
-        if (ViewRecord.isOutdated(decided) && hasLiveMember(decided)) {
+        if (ViewRecord.isOutdated(decided) && hasLiveMember(decided) || context.settings.isHeldBack(decided)) {
             return "the other servers run at feature level " + decided.featureLevel() + ", which this release cannot join. "
                     + SharedSettings.UPGRADE_ADVICE;
         }
