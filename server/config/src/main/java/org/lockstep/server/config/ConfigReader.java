@@ -414,9 +414,7 @@ final class ConfigReader {
         String superUser = Setting.SASL_SUPER_USER.key;
         source.keep(Setting.SASL_SUPER_USER, Stream.concat(Stream.of(superUser), source.keysBeginning(superUser + ".").stream())
             .filter(source::has).map(source::text).toList());
-        String names = source.text(Setting.ENSEMBLE_NAMES.key);
-        source.keep(Setting.ENSEMBLE_NAMES, names == null || names.isEmpty() ? List.of() : List.of(names.split("\\s*,\\s*")));
-        String words = source.text("4lw.commands.whitelist");
-        source.keep(Setting.FOUR_LETTER_WORDS, words == null ? List.of() : List.of(words.trim().split("\\s*,\\s*")));
+        source.keep(Setting.ENSEMBLE_NAMES, ConfigSyntax.items(source.text(Setting.ENSEMBLE_NAMES.key)));
+        source.keep(Setting.FOUR_LETTER_WORDS, ConfigSyntax.items(source.text("4lw.commands.whitelist")));
     }
 }

@@ -9,7 +9,9 @@ import java.util.Properties;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The syntax of zoo.cfg: Java properties, plus the quotes and trailing comments that people add to values. */
 @NullMarked
@@ -111,6 +113,13 @@ final class ConfigSyntax {
             throw new UncheckedIOException(e);
         }
         return properties;
+    }
+
+    /** The items of a comma-separated value; none if it is missing or blank. */
+    static List<String> items(@Nullable String value) {
+        return value == null || value.isBlank()
+                ? List.of()
+                : Stream.of(value.split(",")).map(ConfigSyntax::strip).toList();
     }
 
     /** Returns {@code value} without surrounding quotes and trailing comment. */

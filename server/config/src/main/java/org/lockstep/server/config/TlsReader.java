@@ -138,7 +138,7 @@ final class TlsReader {
         store(TlsKeys.METRICS_KEY);
         store(TlsKeys.METRICS_TRUST);
         source.keep(Setting.METRICS_PROTOCOLS, versions(Setting.METRICS_PROTOCOLS));
-        source.keep(Setting.METRICS_CIPHERS, list(text(Setting.METRICS_CIPHERS)));
+        source.keep(Setting.METRICS_CIPHERS, ConfigSyntax.items(text(Setting.METRICS_CIPHERS)));
     }
 
     /** The text of {@code setting}, or null. Templates leave values empty, which ZooKeeper takes for absent. */
@@ -171,7 +171,7 @@ final class TlsReader {
         Setting provider = keys.of(Setting.TLS_PROVIDER);
         source.keep(provider, text(provider) == null ? null : word(provider, "openssl", "jdk", "openssl_refcnt"));
         protocols(keys);
-        source.keep(keys.of(Setting.CIPHERS), list((String) source.value(keys.of(Setting.CIPHERS))));
+        source.keep(keys.of(Setting.CIPHERS), ConfigSyntax.items((String) source.value(keys.of(Setting.CIPHERS))));
         Setting supplier = keys.of(Setting.CONTEXT_SUPPLIER);
         for (Setting revocation : List.of(keys.of(Setting.CRL), keys.of(Setting.OCSP))) {
             if (source.flag(revocation) && source.has(supplier.key)) {
@@ -237,7 +237,7 @@ final class TlsReader {
 
     /** The versions that {@code setting} lists. Obsolete ones are left out if others remain: the JDK disables them too. */
     private List<String> versions(Setting setting) {
-        List<String> listed = list(text(setting));
+        List<String> listed = ConfigSyntax.items(text(setting));
         List<String> usable = listed.stream().filter(PROTOCOLS_DEFAULT::contains).toList();
         for (String version : listed) {
             ConfigException unsupported = source.bad(setting.key, version, "is not a supported TLS version", "use TLSv1.3 or TLSv1.2");
@@ -248,10 +248,6 @@ final class TlsReader {
             }
         }
         return usable.isEmpty() ? PROTOCOLS_DEFAULT : usable;
-    }
-
-    private static List<String> list(String text) {
-        return text == null || text.isBlank() ? List.of() : List.of(text.trim().split("\\s*,\\s*"));
     }
 
     /** What {@code values}, once they are read, come to for clients; null without a port for that. */

@@ -45,6 +45,7 @@ class ConfigFileTest {
                 variant("single quotes", "UTF-8", text -> text.replaceAll("(?m)([^=\\n]+)$", "'$1'")),
                 variant("curly quotes", "UTF-8", text -> text.replaceAll("(?m)([^=\\n]+)$", "\u201C$1\u201D")),
                 variant("no-break spaces", "UTF-8", text -> text.replace("=", "\u00A0=\u00A0")),
+                variant("no-break spaces in lists", "UTF-8", text -> text.replace(", ", ",\u00A0")),
                 variant(
                         "capitals",
                         "UTF-8",
