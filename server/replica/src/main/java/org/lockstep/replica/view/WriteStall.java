@@ -119,7 +119,7 @@ public final class WriteStall implements Outages {
         ViewRecord record = view.record();
         String nextStep = record != null && record.voters().size() == 1
                 ? "Check its disk."
-                : "Start any missing voter, and check the disks and network of the members.";
+                : "Start any missing voter. On each host, lockstep doctor tests the disk and the connections.";
         return new RoleReport(
                 view.role().label(), "no write can commit, because " + cause, nextStep, false, isLastResort());
     }
