@@ -114,13 +114,13 @@ class DeletedOnFullDiskTest {
         }
     }
 
-    /** A checkpoint that does not fit is tried again, so only the log can fail. It does so once that is armed. */
+    /** A checkpoint that does not fit is tried again, so an I/O error must stop the server. It comes once it is armed. */
     private static void start(SmallDiskServers all, Path directory, int count, int diskMegabytes, int reserveMegabytes)
             throws IOException {
         all.customize(options -> {
             Path mount = all.disks.get(Math.max(0, options.serverId() - 1)).mount();
             options.environment(assertDoesNotThrow(() -> new NativeShim.Options(mount)
-                    .fail("write:28:1:tail.", arm(all))
+                    .fail("write:5:1+:state.", arm(all))
                     .environment()));
         });
         all.start(directory, count, diskMegabytes, reserveMegabytes);
@@ -150,7 +150,7 @@ class DeletedOnFullDiskTest {
         for (ServerProcess server : all.servers) {
             server.thaw();
         }
-        all.client().delete("/missing", -1, (code, path, context) -> {}, null);
+        all.client().delete("/missing", -1, (code, path, context) -> {}, null); // it needs a checkpoint too
         ServerProcess first = all.servers.get(0);
         Await.until("a write fails", () -> !first.isAlive() || first.log().contains(WAITS));
         Files.delete(arm(all));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.files.Checksums;
 import org.lockstep.files.GuardedFiles;
-import org.lockstep.files.NoSpaceException;
+import org.lockstep.files.Shortage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,10 +84,11 @@ public final class Parity {
         try (FileChannel out = GuardedFiles.open(
                 path, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             writeFully(out, encode(fileChecksum), 0);
-        } catch (NoSpaceException e) {
-            LOG.debug("Cannot create {}", path, e); // the manifest fails next, and that is tried again every second
         } catch (IOException e) {
-            LOG.warn("Cannot write {}; the next scrub tries again: {}", path, e.toString());
+            // On a full disk the manifest fails next, and the checkpoint is tried again every second.
+            if (!Shortage.isCauseOf(e)) {
+                LOG.warn("Cannot write {}; the next scrub tries again: {}", path, e.toString());
+            }
         }
     }
 
