@@ -54,7 +54,7 @@ serve() {
 mkdir /tmp/volume
 mv /datalog/* /tmp/volume
 /docker-entrypoint.sh zkServer.sh start-foreground || echo "without its log: exit code $?"
-/docker-entrypoint.sh zkServer.sh recover --dry-run | grep -A 1 'dataLogDir /datalog holds no log' | grep 'Later writes are lost'
+/docker-entrypoint.sh zkServer.sh recover --dry-run | grep -A 1 'dataLogDir /datalog holds no log' | grep 'Other writes are lost'
 mv /tmp/volume/* /datalog
 serve 2181
 zkCli.sh get /last 2>/dev/null | grep -x write

@@ -47,6 +47,7 @@ public final class LogRebuild {
     private final Position applied;
     private final LogRemains remains;
     private final SlotChain chain = new SlotChain();
+    private final int maxGap;
     private final Floor floor;
     private final List<Position> kept = new ArrayList<>();
     private final NavigableMap<Position, String> losses = new TreeMap<>();
@@ -54,7 +55,8 @@ public final class LogRebuild {
     /** The last view, if it has only this disk and the log ends in it. */
     private @Nullable ViewRecord ownView;
 
-    private LogRebuild(DataFiles directory, Position applied, LogRemains remains) throws IOException {
+    private LogRebuild(DataFiles directory, Position applied, LogRemains remains, int maxGap) throws IOException {
+        this.maxGap = maxGap;
         this.directory = directory;
         this.applied = applied;
         this.remains = remains;
@@ -75,7 +77,7 @@ public final class LogRebuild {
      */
     public static boolean repair(DataFiles directory, Position applied, Set<String> growingRecords) throws IOException {
         try (LogRemains remains = new LogRemains(directory, applied)) {
-            LogRebuild rebuild = new LogRebuild(directory, applied, remains);
+            LogRebuild rebuild = new LogRebuild(directory, applied, remains, 0);
             // After a reboot, the write-ahead files of a non-durable policy cannot show where the log ended.
             if (rebuild.ownView == null || !rebuild.losses.isEmpty() || Tail.isLost(directory)) {
                 return false;
@@ -86,12 +88,12 @@ public final class LogRebuild {
         return true;
     }
 
-    /** As {@link #repair}, for a copy of any server's log. It skips gaps, and returns them by their first position. */
-    public static NavigableMap<Position, String> salvage(DataFiles copy, Position applied, Set<String> growingRecords)
-            throws IOException {
+    /** As {@link #repair}, for a copy of any server's log. It returns what is lost, by the first position. */
+    public static NavigableMap<Position, String> salvage(
+            DataFiles copy, Position applied, Set<String> growingRecords, boolean skipsGaps) throws IOException {
         LogRebuild rebuild;
         try (LogRemains remains = new LogRemains(copy, applied)) {
-            rebuild = new LogRebuild(copy, applied, remains);
+            rebuild = new LogRebuild(copy, applied, remains, skipsGaps ? MAX_GAP : 0);
             rebuild.writeDraft(growingRecords);
         }
         install(copy);
@@ -170,9 +172,9 @@ public final class LogRebuild {
         Position before = Objects.requireNonNullElse(remains.slots.lowerKey(last), applied); // of any sender
         long missing = Math.max(1, last.index() - (before.viewId() == last.viewId() ? before.index() : -1));
         Position first = new Position(last.viewId(), last.index() - missing + 1, last.rank());
-        boolean isShort = missing <= MAX_GAP;
+        boolean isShort = missing <= maxGap;
         String which = isShort ? "the log entries " + first + " to " + last : "all log entries from " + first + " on";
-        losses.put(first, (missing == 1 ? "the log entry " + first + " is" : which + " are") + " lost");
+        losses.put(first, (isShort && missing == 1 ? "the log entry " + first + " is" : which + " are") + " lost");
         return isShort;
     }
 

@@ -41,7 +41,7 @@ public final class MissingVolume {
             throw ofLog(dataDir, dataLogDir);
         }
         String logDisk = diskIdOf(log);
-        if (logDisk != null && !logDisk.equals(stateDisk)) {
+        if (logDisk != null && !logDisk.equals(stateDisk) && !FormatRepair.differInOneBit(logDisk, stateDisk)) {
             throw new DataDirectoryException(
                     Kind.FOREIGN_FORMAT,
                     "dataLogDir " + dataLogDir + " holds the log of another data directory than dataDir " + dataDir

@@ -42,6 +42,7 @@ public final class RunMark {
     private static final String PREFIX = "RUN-";
     private static final String APPLYING = "applying";
     private static final int APPLYING_BYTES = 4096;
+    private static final int UNUSED_OFFSET = APPLYING_BYTES / 2;
     private static final int ID_OFFSET = APPLYING_BYTES - Long.BYTES;
     private static final List<String> WRITTEN_IN_PLACE = List.of(DataFiles.LOG_FILE, "tail.0", "tail.1", APPLYING);
 
@@ -102,9 +103,20 @@ public final class RunMark {
     }
 
     private void check(Path mark) throws IOException {
-        if (Files.exists(applying) && !mark.endsWith(nameIn(readApplying())) && hasListedFile(mark)) {
+        if (Files.exists(applying) && isFromAnotherRun(mark) && hasListedFile(mark)) {
             Files.move(mark, mark.resolveSibling(MixedData.MARK), StandardCopyOption.REPLACE_EXISTING);
         }
+    }
+
+    /** Damage to {@code applying} shows as one flipped bit, as nothing but zeros, or as garbage in its unused part. */
+    private boolean isFromAnotherRun(Path mark) throws IOException {
+        byte[] content = readApplying();
+        byte[] zeros = new byte[APPLYING_BYTES];
+        String id = String.valueOf(mark.getFileName()).substring(PREFIX.length());
+        long ownId = id.matches("\\p{XDigit}{16}") ? HexFormat.fromHexDigitsToLong(id) : 0;
+        return Long.bitCount(ByteBuffer.wrap(content).getLong(ID_OFFSET) ^ ownId) > 1
+                && Arrays.equals(content, UNUSED_OFFSET, ID_OFFSET, zeros, UNUSED_OFFSET, ID_OFFSET)
+                && !(Arrays.equals(content, zeros) && Files.size(applying) == APPLYING_BYTES);
     }
 
     private static List<Path> marksIn(Path directory) {

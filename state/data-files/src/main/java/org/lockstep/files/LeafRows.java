@@ -66,7 +66,8 @@ public final class LeafRows implements AutoCloseable {
             page.get(keyAt, key);
             long first = isBig ? page.getLong(valueAt) : number;
             if (first > 0 && pages.has(first)) {
-                visitor.accept(new Row(key, first * pageBytes + (isBig ? MetaPages.PAGE_HEADER_BYTES : valueAt), length));
+                long offset = first * pageBytes + (isBig ? MetaPages.PAGE_HEADER_BYTES : valueAt);
+                visitor.accept(new Row(key, offset, length));
             }
         }
     }

@@ -63,7 +63,8 @@ final class RecoveryReport {
                 risks.add(
                         "This server was an observer or outside the view. Writes that it had not yet received are lost.");
             case DAMAGED ->
-                risks.add("The last checkpoint and any readable part of the log are usable. Later writes are lost.");
+                risks.add("The last checkpoint and the intact entries of the log are usable. Other writes are lost, and"
+                        + " those that follow a lost one may now have other results.");
             case COPIED -> risks.add("Writes after zxid " + ZooKeeperData.hex(found.lastZxid()) + " are lost.");
         }
         if (found.coverage() != Coverage.COPIED && found.laterViewPossible()) {

@@ -27,6 +27,7 @@ final class StateTables {
                 if (at >= 0) {
                     found = true;
                     Files.deleteIfExists(Parity.pathFor(table));
+                    Files.createDirectory(Parity.pathFor(table)); // or a scrub could write it again
                     try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "rw")) {
                         file.seek(at);
                         file.write(data.charAt(0) ^ 0x40);

@@ -121,7 +121,8 @@ public final class Parity {
         try {
             ByteBuffer stored = ByteBuffer.wrap(Files.readAllBytes(pathFor(file.path())));
             int length = stored.capacity() - Integer.BYTES;
-            boolean isSound = length >= HEADER_BYTES && Checksums.of(stored.array(), 0, length) == stored.getInt(length);
+            boolean isSound =
+                    length >= HEADER_BYTES && Checksums.of(stored.array(), 0, length) == stored.getInt(length);
             return isSound && stored.getLong() == file.bytes() && stored.getInt() == file.checksum() ? stored : null;
         } catch (IOException e) {
             return null;

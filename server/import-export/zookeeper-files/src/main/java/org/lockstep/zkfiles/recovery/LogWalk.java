@@ -30,11 +30,15 @@ final class LogWalk {
     private final LogSalvage log;
     private final Recovered found;
     private final Visitor visitor;
+    private final boolean isRebuilt;
     private Position at;
     private boolean stopped;
 
     interface Visitor {
         void view(ViewRecord view);
+
+        /** A view begins whose record a rebuilt log has lost. */
+        void unknownView(long viewId);
 
         void slot(Slot slot);
 
@@ -46,7 +50,8 @@ final class LogWalk {
     }
 
     /** @param applied the position of the state */
-    LogWalk(LogSalvage log, Recovered found, Position applied, Visitor visitor) {
+    LogWalk(LogSalvage log, Recovered found, boolean isRebuilt, Position applied, Visitor visitor) {
+        this.isRebuilt = isRebuilt;
         this.log = log;
         this.found = found;
         this.at = applied;
@@ -66,6 +71,8 @@ final class LogWalk {
             readOwn(installed);
         } else if (copied != null) {
             read(Source.COPIED, position -> true, Position.START); // the beginning of an interrupted staging
+        } else if (installed == null && isRebuilt && continues(Source.OWN)) {
+            read(Source.OWN, position -> true, Position.START); // its trims are applied already
         } else if (installed != null && installed.viewId() >= at.viewId()) {
             stop("the state is at " + at + ", but the log begins after " + log.start(Source.OWN));
         }
@@ -189,6 +196,11 @@ final class LogWalk {
     private boolean beginViewsUpTo(long viewId) {
         while (at.viewId() < viewId) {
             ViewRecord next = log.viewAfter(at.viewId(), viewId);
+            if (next == null && isRebuilt && viewId == at.viewId() + 1) {
+                visitor.unknownView(viewId);
+                at = Position.beginOf(viewId);
+                return true;
+            }
             if (next == null || !next.continues(at)) {
                 stop("the state is at " + at + ", and the log's view " + (at.viewId() + 1)
                         + " does not continue from there");

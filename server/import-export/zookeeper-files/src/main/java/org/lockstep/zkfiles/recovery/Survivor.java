@@ -7,10 +7,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.directory.DirectoryReplacement;
+import org.lockstep.directory.RunMark;
 import org.lockstep.directory.StoppedDirectory;
 import org.lockstep.ensemble.core.Kept;
 import org.lockstep.ensemble.core.Position;
@@ -21,7 +25,9 @@ import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.files.Damage;
 import org.lockstep.files.DataDirectoryException;
 import org.lockstep.files.DataFiles;
+import org.lockstep.files.MetaPages;
 import org.lockstep.files.StorageOptions;
+import org.lockstep.log.order.LogRebuild;
 import org.lockstep.log.order.LogSalvage;
 import org.lockstep.log.order.Tail;
 import org.lockstep.replica.apply.DeadlyRequests;
@@ -35,6 +41,7 @@ import org.lockstep.state.machine.StateMachine;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.common.StateSnapshot;
 import org.lockstep.wire.MalformedRecordException;
+import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.recovery.Findings.Coverage;
 
 /**
@@ -51,12 +58,14 @@ public final class Survivor implements AutoCloseable {
     private final StateStore store;
     private final StateMachine state;
     private final LostWrites lostWrites = new LostWrites();
+    private NavigableMap<Position, String> losses = new TreeMap<>();
     private @Nullable Recovered found;
     private @Nullable ViewRecord newestView;
     private @Nullable Slot lastSlot;
     private boolean sameBoot;
     private boolean followed;
     private boolean logDamaged;
+    private boolean isRebuilt;
     private boolean usedConfiguration;
     private long safeZxid = Long.MAX_VALUE;
     private long replayedSlots;
@@ -196,10 +205,8 @@ public final class Survivor implements AutoCloseable {
                     skipped,
                     false);
             OfflineReplay replay = new OfflineReplay(state, lostWrites, poison, store::write);
-            new LogWalk(log, found, applied, new Replayer(replay, copy)).run();
-            if (found.damaged() && !logDamaged) {
-                damagedLog("the log or a write-ahead file in " + source.logPath() + " has a corrupt entry");
-            }
+            new LogWalk(log, found, isRebuilt, applied, new Replayer(replay, copy)).run();
+            noteLossesBefore(Position.beginOf(Long.MAX_VALUE));
             applied = replay.applied();
             MissingWrites missing = MissingWrites.find(found, applied, source.statePath());
             if (missing != null) {
@@ -210,19 +217,54 @@ public final class Survivor implements AutoCloseable {
 
     /** Null if nothing of the log can be used. */
     private @Nullable LogSalvage openLog(DataFiles copy) throws IOException {
+        noteMissingWriteAheadFile(copy);
         try {
-            try (LogSalvage log = LogSalvage.open(copy.logFile())) {
-                lastSlot = log.slotAt(applied);
+            String damage = absorbWriteAheadFiles(copy);
+            if (damage != null) {
+                problems.add(original(copy, damage));
+                MetaPages.requirePresent(copy.logFile());
+                // The files of a copy can be from different moments, so a gap is its end.
+                boolean skipsGaps = !RunMark.isCopy(source.dataDir(), source.dataLogDir());
+                losses = LogRebuild.salvage(copy, applied, Set.of(LostWrites.RECORD, DeadlyRequests.RECORD), skipsGaps);
+                found = LogSalvage.absorbWriteAheadFiles(copy, applied);
+                isRebuilt = true;
+                logDamaged |= found.installed() == null; // only a sole voter's log can prove that it is complete
             }
-            noteMissingWriteAheadFile(copy);
-            found = LogSalvage.absorbWriteAheadFiles(copy, applied);
             return LogSalvage.open(copy.logFile());
         } catch (DataDirectoryException e) {
             if (!e.isDamage()) {
                 throw e;
             }
-            damagedLog(original(copy, e.getMessage()));
+            logDamaged = true;
             return null;
+        }
+    }
+
+    /** Returns the damage that has prevented it, or null. */
+    private @Nullable String absorbWriteAheadFiles(DataFiles copy) {
+        try {
+            try (LogSalvage log = LogSalvage.open(copy.logFile())) {
+                lastSlot = log.slotAt(applied);
+            }
+            found = LogSalvage.absorbWriteAheadFiles(copy, applied);
+            return found.damaged()
+                    ? "the log or a write-ahead file in " + copy.logPath() + " has a corrupt entry"
+                    : null;
+        } catch (DataDirectoryException e) {
+            if (!e.isDamage()) {
+                throw e;
+            }
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    /** Names the lost slots that come before {@code next}, by the last write that precedes them. */
+    private void noteLossesBefore(Position next) {
+        while (!losses.isEmpty() && losses.firstKey().compareTo(next) < 0) {
+            Instant time = lastSlot == null ? null : timeOf(lastSlot);
+            damagedLog(losses.pollFirstEntry().getValue() + ", after zxid " + ZooKeeperData.hex(state.lastZxid())
+                    + (time == null ? "" : " of " + time));
+            safeZxid = Math.min(safeZxid, state.lastZxid());
         }
     }
 
@@ -256,11 +298,19 @@ public final class Survivor implements AutoCloseable {
 
         @Override
         public void view(ViewRecord view) {
+            noteLossesBefore(Position.beginOf(view.viewId()));
             replay.beginView(view);
         }
 
         @Override
+        public void unknownView(long viewId) {
+            noteLossesBefore(new Position(viewId, 0, 0));
+            state.beginView(viewId, 0);
+        }
+
+        @Override
         public void slot(Slot slot) {
+            noteLossesBefore(slot.position());
             try {
                 replay.apply(slot);
             } catch (OutOfMemoryError | StackOverflowError | IllegalStateException e) {

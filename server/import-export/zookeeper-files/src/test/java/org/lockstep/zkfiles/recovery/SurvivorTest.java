@@ -308,13 +308,16 @@ class SurvivorTest {
         Files.write(table, state);
         assertEquals(all, replay().znodes(), "the checkpoint has the damaged slot");
 
-        corrupt(file("log.mdb"), "data of /c");
+        corrupt(file("log.mdb"), "data of /b");
+        assertEquals(all, replay().znodes(), "a write-ahead file still has the damaged slot");
+
+        corrupt(file("tail.0"), "data of /b");
         Replayed cut = replay();
-        assertEquals(List.of("/a", "/b"), cut.znodes());
+        assertEquals(List.of("/a", "/c", "/d"), cut.znodes());
         assertEquals(Coverage.DAMAGED, cut.findings().coverage());
-        assertEquals(zxid(1, 3), cut.findings().lastZxid());
+        assertEquals(zxid(1, 2), cut.findings().safeZxid());
         assertTrue(
-                cut.findings().problems().get(0).startsWith(file("log.mdb").toRealPath() + " is damaged"),
+                cut.findings().problems().get(1).startsWith("the log entry 1/2.0 is lost, after zxid 0x100000002"),
                 cut::toString);
 
         deleteLog();
