@@ -155,6 +155,43 @@ enum CrashScript {
         run.crashDuringTheStart();
         run.losePower(Loss.ALL_BUT_THE_LAST_NAME);
     }),
+    DAMAGED_STATE(run -> {
+        run.process(server -> {
+            server.installView();
+            checkpoint(server, 10, 2000);
+            checkpoint(server, 2, 70_000);
+        });
+        run.damageBlocks("{state.*.table,state.*.values,state.manifest,FORMAT}");
+        run.crashDuringTheStart();
+        run.losePower(Loss.EVERYTHING);
+        run.process(server -> {});
+        run.losePower(Loss.EVERYTHING);
+        run.damageBlocks("state.*.{table,values}");
+    }),
+    DAMAGED_LOG(run -> {
+        run.process(server -> {
+            storeFirstState(server);
+            write(server, 3, 1000);
+            server.installView(); // cuts those three off
+            write(server, 10, 3000);
+            write(server, 2, 10_000);
+            server.fold();
+            write(server, 2, 10_000);
+            write(server, 10, 100);
+        });
+        run.damageBlocks("log.mdb");
+        run.setRebuildsLog(true);
+        run.crashDuringTheStart();
+        run.losePower(Loss.EVERYTHING);
+        run.process(server -> {
+            server.installView();
+            write(server, 2, 10_000);
+            server.fold();
+            write(server, 2, 10_000);
+        });
+        run.setRebuildsLog(false);
+        run.losePower(Loss.EVERYTHING);
+    }),
     LOG_DELETED_WHILE_STOPPED(run -> {
         run.process(server -> {});
         run.losePower(Loss.EVERYTHING);

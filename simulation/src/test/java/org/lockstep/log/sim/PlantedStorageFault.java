@@ -171,6 +171,22 @@ enum PlantedStorageFault {
             CrashScript.CONVERSION_OF_A_RECEIVED_STATE,
             "a received state is lost",
             edit("store/upgrade/Conversion", "receive(old, directory, limits);", "")),
+    PAGE_REBUILT_FROM_THE_WRONG_PARITY(
+            CrashScript.DAMAGED_STATE,
+            "is damaged: .*checksum",
+            edit("store/table/Parity", " + page % STRIPE_PAGES * PAGE_BYTES", "")),
+    MANIFEST_COPIES_SHARE_A_PAGE(
+            CrashScript.DAMAGED_STATE,
+            "(state.manifest|FORMAT) is damaged",
+            edit("store/lsm/Manifest", "GAP_BYTES = 4096", "GAP_BYTES = 0")),
+    REBUILT_LOG_LACKS_THE_SEGMENTS(
+            CrashScript.DAMAGED_LOG,
+            "cannot be rebuilt|acknowledged slot .* is lost",
+            edit("log/order/LogRemains", "{0,1,segment.*}", "{0,1}")),
+    REBUILT_LOG_IGNORES_THE_TRIM(
+            CrashScript.DAMAGED_LOG,
+            "was cut off or dropped, and is back",
+            edit("log/order/LogRebuild", " && next.trim().covers(at.index(), at.rank())", "")),
     LOG_LINKED_WITHOUT_A_DIRECTORY_FSYNC(
             CrashScript.LOG_DELETED_WHILE_STOPPED,
             "log.mdb is damaged.*missing",

@@ -96,6 +96,15 @@ public final class ScriptRun implements Consumer<String> {
         machine.deleteFiles(glob);
     }
 
+    /** Damages one block of each of these files, at other places in each repetition of the script. */
+    void damageBlocks(String glob) throws IOException {
+        machine.damageBlocks(glob, point);
+    }
+
+    void setRebuildsLog(boolean value) {
+        machine.setRebuildsLog(value);
+    }
+
     void deleteDirectory() {
         machine.deleteDirectory();
     }
