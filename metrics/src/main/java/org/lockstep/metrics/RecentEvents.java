@@ -15,9 +15,11 @@ import org.jspecify.annotations.NullMarked;
 public final class RecentEvents implements Events.Listener {
     static final int EVENTS_PER_KIND = 200;
     static final int TEXT_CHARS_MAX = 600;
+    /** An event that repeats the newest of its kind within this time only raises that one's count. */
+    static final long FOLD_MILLIS = 60_000;
 
     /** @param number counts the events of this process */
-    public record Event(long number, long timeMillis, EventTag tag, boolean isWarning, String text) {}
+    public record Event(long number, long timeMillis, EventTag tag, boolean isWarning, String text, int times) {}
 
     private final LongSupplier wallMillis;
     private final long startMillis;
@@ -33,11 +35,22 @@ public final class RecentEvents implements Events.Listener {
     @Override
     public synchronized void onEvent(EventTag tag, boolean isWarning, String text) {
         Deque<Event> events = byKind.computeIfAbsent(tag.kind(), kind -> new ArrayDeque<>());
+        String kept = text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX) + "...";
+        long nowMillis = wallMillis.getAsLong();
+        Event last = events.peekLast();
+        if (last != null
+                && tag.pauseMillis() == 0 // the charts show each pause
+                && nowMillis - last.timeMillis() < FOLD_MILLIS
+                && last.tag().equals(tag)
+                && last.text().equals(kept)) {
+            events.removeLast();
+            events.add(new Event(last.number(), last.timeMillis(), tag, isWarning, kept, last.times() + 1));
+            return;
+        }
         if (events.size() == EVENTS_PER_KIND) {
             droppedUntil.put(tag.kind(), events.remove().timeMillis());
         }
-        String kept = text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX) + "...";
-        events.add(new Event(++count, wallMillis.getAsLong(), tag, isWarning, kept));
+        events.add(new Event(++count, nowMillis, tag, isWarning, kept, 1));
     }
 
     /** Oldest first. */

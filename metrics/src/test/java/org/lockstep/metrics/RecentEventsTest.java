@@ -15,7 +15,7 @@ class RecentEventsTest {
     void aStormPushesOutOnlyItsOwnKind() {
         recent.onEvent(EventTag.VIEW, false, "the view");
         for (int i = 0; i < RecentEvents.EVENTS_PER_KIND + 3; i++) {
-            recent.onEvent(EventTag.FSYNC, true, "x".repeat(10_000));
+            recent.onEvent(EventTag.FSYNC, true, i + "x".repeat(10_000));
         }
         List<RecentEvents.Event> events = recent.all();
         assertEquals(1 + RecentEvents.EVENTS_PER_KIND, events.size());
@@ -24,6 +24,19 @@ class RecentEventsTest {
                 RecentEvents.TEXT_CHARS_MAX + "...".length(),
                 events.get(1).text().length());
         assertEquals(Map.of("fsync", events.get(1).timeMillis() - 1), recent.droppedUntil());
+    }
+
+    @Test
+    void repeatsAreFoldedForAMinute() {
+        for (String text : List.of("a", "a", "a", "b", "a")) {
+            recent.onEvent(EventTag.PEER, true, text);
+        }
+        nowMillis += RecentEvents.FOLD_MILLIS;
+        recent.onEvent(EventTag.PEER, true, "a");
+
+        assertEquals(
+                List.of("a3", "b1", "a1", "a1"),
+                recent.all().stream().map(event -> event.text() + event.times()).toList());
     }
 
     @Test

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.zookeeper.ZooDefs.OpCode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +48,27 @@ class RefusalsTest {
             long dropped = count(server, "connection_drop_count");
             new RawClient(server).close();
             Await.until("the drop is counted", () -> count(server, "connection_drop_count") == dropped + 1);
+            assertLogged(server, "(no session, connect): it has seen zxid");
+            assertNamed(server, "setWatches): the request length of 1280000 bytes", 1_280_000, OpCode.setWatches);
+            assertNamed(server, "auth) failed", 8, OpCode.auth);
         }
+    }
+
+    /** Sends the length and the header of a request. */
+    private static void assertNamed(ServerProcess server, String end, int length, int opcode) throws Exception {
+        try (RawClient client = new RawClient(server)) {
+            long sessionId = client.handshake(0, TIMEOUT_MILLIS, 0, new byte[16]).getSessionId();
+            client.write(ByteBuffer.allocate(12).putInt(length).putInt(1).putInt(opcode).array());
+            assertLogged(server, session(sessionId) + ", " + end);
+        }
+    }
+
+    private static String session(long id) {
+        return "(session 0x" + Long.toHexString(id);
+    }
+
+    private static void assertLogged(ServerProcess server, String text) throws Exception {
+        Await.until(text, () -> Files.readString(server.logFile()).contains(text));
     }
 
     private void check(ServerProcess server, String name, Deed deed) throws Exception {

@@ -434,8 +434,14 @@ final class Peer implements Dial.Outcome {
         current = null;
         boolean lasted = transport.nanoTime() - connectedAt > LASTING_NANOS;
         if (connection.isStarted()) {
-            Events.warn(LOG, EventTag.PEER.withLostServers(List.of(serverId())), "Lost the connection to server {} at {}: {}", serverId(), connection.remote(),
-                    connection.endedBy() == null ? "it was closed by the peer" : connection.endedBy());
+            EventTag tag = EventTag.PEER.withLostServers(List.of(serverId()));
+            String text = "Lost the connection to server " + serverId() + " at " + connection.remote() + ": "
+                    + (connection.endedBy() == null ? "it was closed by the peer" : connection.endedBy());
+            if (transport.isMember(serverId())) {
+                Events.warn(LOG, tag, "{}", text);
+            } else { // a server leaves the view before a planned stop
+                Events.info(LOG, tag, "{}; no write waits for it", text);
+            }
             endStreams("the connection to server " + serverId() + " was lost");
             transport.listener().onConnection(serverId(), false);
             tellIfDead();

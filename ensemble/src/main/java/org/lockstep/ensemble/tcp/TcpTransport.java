@@ -27,6 +27,7 @@ import org.lockstep.ensemble.core.PeerAddress;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.ensemble.core.Transport;
 import org.lockstep.ensemble.core.TransportListener;
+import org.lockstep.ensemble.core.ViewRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +57,7 @@ public final class TcpTransport implements Transport {
     private String origin;
     private int featureLevel = SharedSettings.LEVEL_OLDEST_SERVED;
     private PeerConnection heardLast;
+    private ViewRecord view;
     private ScheduledFuture<?> ticker;
     private long tickedAt;
     private volatile boolean closed;
@@ -267,6 +269,16 @@ public final class TcpTransport implements Transport {
             }
         }
         frames.forget();
+    }
+
+    @Override
+    public void beginView(ViewRecord next) {
+        view = next;
+    }
+
+    /** Whether that server is a member of the last view that this process has taken part in, or has left. */
+    boolean isMember(int serverId) {
+        return view != null && view.members().stream().anyMatch(member -> member.serverId() == serverId);
     }
 
     @Override

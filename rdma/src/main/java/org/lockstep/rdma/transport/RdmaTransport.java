@@ -214,6 +214,7 @@ public final class RdmaTransport implements Transport, SideListener, PollingSele
             return;
         }
         view = next;
+        tcp.beginView(next);
         for (LanePeer peer : peerList) {
             if (peer.link() != null && peer.link().viewId() != next.viewId()) {
                 peer.retire("view " + next.viewId() + " has started");

@@ -239,6 +239,10 @@ final class Connections implements Reception {
         return open.size();
     }
 
+    long sessionCount() {
+        return open.stream().filter(Connection::hasSession).count();
+    }
+
     void forEach(Consumer<Connection> consumer) {
         open.forEach(consumer);
     }

@@ -362,10 +362,11 @@ public final class Frontend implements ViewListener {
     public void excluded() {
         EnsembleView view = sessions.view();
         String reason = view == null || view.isMember() ? "No longer in the view" : "No longer following the log closely enough to serve";
-        if (service.refusal() == null) {
-            Events.warn(LOG, EventTag.CLIENTS, "{}: closed {} connections, clients must reconnect to another server", reason, connections.count());
-        } else {
-            Events.warn(LOG, EventTag.CLIENTS, "This server has closed {} connections: {}", connections.count(), service.refusal());
+        long count = connections.sessionCount();
+        if (count > 0 && service.refusal() == null) {
+            Events.warn(LOG, EventTag.CLIENTS, "{}: disconnected {} sessions, whose clients must reconnect to another server", reason, count);
+        } else if (count > 0) {
+            Events.warn(LOG, EventTag.CLIENTS, "This server has disconnected {} sessions: {}", count, service.refusal());
         }
         service.stoppedServing();
         sessions.leaveView();

@@ -5,6 +5,7 @@ import org.lockstep.metrics.LogLimiter;
 import org.lockstep.state.tree.QuotaExcess;
 import org.lockstep.state.tree.Quotas;
 import org.lockstep.wire.ClientText;
+import org.lockstep.wire.RequestType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,8 +19,8 @@ final class QuotaLog {
 
     private final LogLimiter limiter = new LogLimiter(1, QUOTAS_MAX);
 
-    void note(QuotaExcess excess, long sessionId, long nowMillis) {
-        String line = line(excess, sessionId, nowMillis);
+    void note(QuotaExcess excess, long sessionId, RequestType type, long nowMillis) {
+        String line = line(excess, sessionId, type, nowMillis);
         if (line != null) {
             LOG.warn(ClientText.inOneLine(line));
         }
@@ -30,7 +31,7 @@ final class QuotaLog {
     }
 
     /** The line for the log; null while it is too soon for another one. */
-    String line(QuotaExcess excess, long sessionId, long nowMillis) {
+    String line(QuotaExcess excess, long sessionId, RequestType type, long nowMillis) {
         long untold = limiter.admit(excess.path(), TimeUnit.MILLISECONDS.toNanos(nowMillis));
         if (untold == LogLimiter.SUPPRESSED) {
             return null;
@@ -38,7 +39,7 @@ final class QuotaLog {
         String unit = excess.ofBytes() ? "bytes" : "count";
         String limit = (excess.hard() ? "hard " : "soft ") + (excess.ofBytes() ? "ByteLimit" : "CountLimit");
         return "Quota exceeded: " + excess.path() + " [current " + unit + "=" + excess.wanted() + ", " + limit + "="
-                + excess.limit() + "] by session 0x" + Long.toHexString(sessionId) + (excess.refused() ? ", refused" : "")
+                + excess.limit() + "] by session 0x" + Long.toHexString(sessionId) + " in " + type.label() + (excess.refused() ? ", refused" : "")
                 + (untold == 0 ? "" : "; " + untold + " more times since the last such line");
     }
 }

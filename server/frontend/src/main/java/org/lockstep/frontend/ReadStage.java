@@ -145,7 +145,7 @@ final class ReadStage implements Stage {
         if (read.refusal() != ErrorCode.OK) {
             replies.refused(read);
         } else if (KeeperClients.hasOutdatedFlags(read.connection, state.keeperExtensions())) {
-            read.connection.logClose(Refusal.MALFORMED, "it relies on keeperExtensions, which is now off");
+            read.logClose(Refusal.MALFORMED, "it relies on keeperExtensions, which is now off");
             read.connection.closeAfterOutput();
             read.suspend();
             return false;
@@ -225,7 +225,7 @@ final class ReadStage implements Stage {
      * everything again on the next one, which may go to a server with more free memory.
      */
     private static void closeForRefusedWatch(Request read) {
-        read.connection.logRefusal(Refusal.WATCHES, NO_ROOM_FOR_WATCHES);
+        read.logRefusal(Refusal.WATCHES, NO_ROOM_FOR_WATCHES);
         read.connection.closeAfterOutput();
         read.suspend(); // until the connection is closed, which held output may delay
     }
@@ -256,7 +256,7 @@ final class ReadStage implements Stage {
     }
 
     private static void logTooLarge(Request read, RecordTooLargeException e) {
-        read.connection.logRefusal(Refusal.ANSWER_SIZE, "the response is too large for this server: " + e.getMessage());
+        read.logRefusal(Refusal.ANSWER_SIZE, "the response is too large for this server: " + e.getMessage());
     }
 
     private int readState(Request read, byte[] body, int offset, int length) {
@@ -274,7 +274,7 @@ final class ReadStage implements Stage {
         } catch (MalformedRecordException e) {
             return ErrorCode.MARSHALLING_ERROR;
         } catch (MultiReadLimitException e) {
-            connection.logRefusal(Refusal.ANSWER_SIZE, requireNonNull(e.getMessage()));
+            read.logRefusal(Refusal.ANSWER_SIZE, requireNonNull(e.getMessage()));
             return ErrorCode.BAD_ARGUMENTS;
         } catch (RecordTooLargeException e) {
             if (canSlice(read)) {
@@ -288,7 +288,7 @@ final class ReadStage implements Stage {
 
     private void finish(Request read, long zxid, boolean watchWasRefused) {
         if (watchWasRefused) {
-            read.connection.logRefusal(Refusal.WATCHES, NO_ROOM_FOR_WATCHES);
+            read.logRefusal(Refusal.WATCHES, NO_ROOM_FOR_WATCHES);
             if (ReplayStage.isSetWatches(read)) {
                 read.connection.closeAfterOutput(); // clients assume that these are set, whatever the reply says
             }
@@ -298,7 +298,7 @@ final class ReadStage implements Stage {
 
     private static void rejectUnknown(Request request) {
         Connection connection = request.connection;
-        connection.logClose(Refusal.MALFORMED, "unknown request type " + request.opcode());
+        request.logClose(Refusal.MALFORMED, "unknown request type " + request.opcode());
         connection.channel.reply(request.xid(), ZXID_OF_UNKNOWN_OPCODE, ErrorCode.UNIMPLEMENTED, null);
         connection.countSent();
         connection.closeAfterOutput();

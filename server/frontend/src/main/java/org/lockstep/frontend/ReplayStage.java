@@ -287,7 +287,7 @@ public final class ReplayStage implements Stage, BackgroundTasks.Task {
         jobs.remove(connection);
         request.keepsReading = false;
         if (job.replay.wasRefused()) {
-            connection.logRefusal(Refusal.WATCHES, ReadStage.NO_ROOM_FOR_WATCHES);
+            request.logRefusal(Refusal.WATCHES, ReadStage.NO_ROOM_FOR_WATCHES);
             if (!request.silent) {
                 connection.channel.reply(request.xid(), replyZxid(request, state), ErrorCode.BAD_ARGUMENTS, null);
             }

@@ -94,23 +94,23 @@ final class Replies {
     private void logRefusals(Request write, Reply reply) {
         Connection connection = write.connection;
         if (reply.err == ErrorCode.NOT_READ_ONLY) {
-            connection.logRefusal(
+            write.logRefusal(
                     Refusal.READ_ONLY,
                     "this ensemble follows a running ZooKeeper and is read-only until it has taken over (bin/zkMigrate.sh status)");
         }
         if (reply.removalTooLarge) {
-            connection.logRefusal(Refusal.REQUEST_LIMIT, RemovalBudget.REFUSAL);
+            write.logRefusal(Refusal.REQUEST_LIMIT, RemovalBudget.REFUSAL);
         }
         if (reply.quotaTooLarge && write.opcode() == OpCode.MIGRATE) {
             QuotaLog.noteCountedInPart();
         } else if (reply.quotaTooLarge) {
-            connection.logRefusal(Refusal.REQUEST_LIMIT, Quotas.TOO_LARGE);
+            write.logRefusal(Refusal.REQUEST_LIMIT, Quotas.TOO_LARGE);
         }
         if (reply.quotaExcess != null) {
             if (reply.quotaExcess.refused()) {
                 connection.channel.refused(Refusal.QUOTA);
             }
-            quotaLog.note(reply.quotaExcess, connection.sessionId(), clock.nowMillis());
+            quotaLog.note(reply.quotaExcess, connection.sessionId(), write.type(), clock.nowMillis());
         }
     }
 
@@ -136,7 +136,7 @@ final class Replies {
         if (closes) {
             connection.closeAfterOutput();
         } else if (connection.session().isReadOnly()) {
-            connection.logRefusal(Refusal.READ_ONLY, "this server has lost contact with the majority and is read-only");
+            write.logRefusal(Refusal.READ_ONLY, "this server has lost contact with the majority and is read-only");
         }
     }
 

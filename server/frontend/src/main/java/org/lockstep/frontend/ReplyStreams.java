@@ -16,6 +16,7 @@ import org.lockstep.state.requests.StreamedReply;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
+import org.lockstep.wire.RequestType;
 import org.lockstep.wire.door.Refusal;
 
 /**
@@ -77,7 +78,7 @@ final class ReplyStreams implements BackgroundTasks.Task {
         }
         if (pool.open >= FACTOR_BEFORE_WRITES * pool.openMax) {
             reply.close();
-            connection.close(Refusal.UNREAD_OUTPUT, "too many large responses are being sent");
+            read.close(Refusal.UNREAD_OUTPUT, "too many large responses are being sent");
             return false;
         }
         pool.waiting.remove(connection);
@@ -189,6 +190,7 @@ final class ReplyStreams implements BackgroundTasks.Task {
         private final Pool pool;
         private final Connection connection;
         private final int xid;
+        private final RequestType type;
         private final long zxid;
         private final StreamedReply reply;
         /** The size of the request, if the reply needs it until the end. */
@@ -203,6 +205,7 @@ final class ReplyStreams implements BackgroundTasks.Task {
             this.pool = pool;
             this.connection = read.connection;
             this.xid = read.xid();
+            this.type = read.type();
             this.zxid = zxid;
             this.reply = reply;
             this.requestBytes = reply.isSlicedRead() ? read.length() : 0;
@@ -236,15 +239,15 @@ final class ReplyStreams implements BackgroundTasks.Task {
             if (!fits) {
                 connection.logRefusal(
                         Refusal.ANSWER_SIZE,
-                        "the response exceeds the protocol's limit of 2 GiB; read fewer znodes at once"
+                        type.label() + ": " + "the response exceeds the protocol's limit of 2 GiB; read fewer znodes at once"
                                 + " (in ClickHouse, lower max_block_size)");
             }
             String refusal = reply.refusal();
             if (refusal != null) {
-                connection.logRefusal(Refusal.ANSWER_SIZE, refusal);
+                connection.logRefusal(Refusal.ANSWER_SIZE, type.label() + ": " + refusal);
             }
             if (reply.hasRefusedWatch()) {
-                connection.logRefusal(Refusal.WATCHES, ReadStage.NO_ROOM_FOR_WATCHES);
+                connection.logRefusal(Refusal.WATCHES, type.label() + ": " + ReadStage.NO_ROOM_FOR_WATCHES);
             }
             int error = fits ? reply.error() : ErrorCode.MARSHALLING_ERROR;
             int frameBytes = HEADER_BYTES + (error == ErrorCode.OK ? (int) reply.length() : 0);

@@ -152,7 +152,7 @@ final class SessionService {
     void closed(Connection connection) {
         sessions.connectionChanged();
         if (connection.hasSession() && !connection.closesSession()) {
-            sessions.connectionLost();
+            sessions.connectionLost(connection.sessionId());
         }
         if (isServing()) {
             sessions.refused().closed(connection);

@@ -235,7 +235,7 @@ final class DiskRepair {
     /** Unlike a new disk, one that replaces a damaged one must not found an ensemble. */
     private Recovered asReplacement(Recovered found, Position applied) {
         if (applied.equals(Position.START)) {
-            LOG.warn(
+            LOG.info(
                     "This data directory is empty and belongs to an existing ensemble: waiting for data from the other"
                             + " servers. If all of them have quarantined their data, stop them and run zkServer.sh recover"
                             + " (docs/tasks/recovery.md). To let this one take part in the first view of a new, empty ensemble"

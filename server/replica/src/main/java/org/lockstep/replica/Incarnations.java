@@ -213,7 +213,7 @@ final class Incarnations {
     private void endReplica(String cause) {
         current.get().end();
         replay.end();
-        view.leave(new Role.Excluded(), cause);
+        view.reinitialize(cause);
     }
 
     /** After a fatal error nothing more is sent, applied or answered. */

@@ -106,6 +106,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean allowsLargeMultiReads;
     private boolean knowsReadOnly = true;
     private Refusal lastRefusal;
+    private long sessionId;
+    private int lastOpcode = OpCode.ERROR;
     private Object attachment;
     private List<Id> identities = List.of();
     private Certificate[] certificates;
@@ -126,6 +128,21 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     public InetSocketAddress remoteAddress() {
         return (InetSocketAddress) context.channel().remoteAddress();
+    }
+
+    /** Names the client in the log: its address, the session that it has or asks for, and what is refused. */
+    public String describe(String operation) {
+        return remoteAddress() + " (" + (sessionId == 0 ? "no session" : "session 0x" + Long.toHexString(sessionId)) + ", " + operation + ")";
+    }
+
+    /** The same where no single request is refused. */
+    public String describe() {
+        return describe(phase == Phase.OPEN ? "no request" : "connect");
+    }
+
+    /** For the log, if the handshake was with an earlier process. */
+    public void setSessionId(long value) {
+        sessionId = value;
     }
 
     /** Who the client has proven to be while its connection was made: by its certificate, under TLS. */
@@ -301,6 +318,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         hasAnsweredHandshake = true;
+        this.sessionId = sessionId == 0 ? this.sessionId : sessionId;
         ByteBuf out = output.reserve(HANDSHAKE_ANSWER_BYTES_MAX);
         out.writeInt(Integer.BYTES * 3 + Long.BYTES + password.length + (knowsReadOnly ? 1 : 0));
         out.writeInt(0);
@@ -641,10 +659,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         return false;
     }
 
-    void onInvalidLength(int length) {
+    /** @param opcode {@link OpCode#ERROR} unless the header has arrived */
+    void onInvalidLength(int length, int opcode) {
         if (phase != Phase.FIRST_BYTES || !answeredFourLetterWord(length)) {
             LOG.warn(refused(Refusal.FRAME_SIZE),
-                    "Closing {}: the request length of {} bytes is out of range, jute.maxbuffer is {}{}", remoteAddress(), length,
+                    "Closing {}: the request length of {} bytes is out of range, jute.maxbuffer is {}{}",
+                    phase == Phase.OPEN ? describe(RequestType.of(opcode).label()) : describe(), length,
                     options.frameBytesMax(), allowsLargeMultiReads ? ", and ClickHouse's multiRead may take "
                             + LARGE_MULTI_READ_BYTES_MAX + " bytes; lower ClickHouse's max_block_size and max_insert_block_size,"
                             + " or raise jute.maxbuffer for writes and the heap for reads" : "");
@@ -688,10 +708,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         try {
             ConnectRequest request = ConnectRequest.decode(frame);
             knowsReadOnly = request.knowsReadOnly();
+            sessionId = request.sessionId();
             pauseReading(Pause.HANDSHAKE);
             reception.onConnect(this, request);
         } catch (MalformedRecordException e) {
-            LOG.warn(refused(Refusal.MALFORMED), "Closing {}: invalid ZooKeeper handshake: {}", remoteAddress(), e.getMessage());
+            LOG.warn(refused(Refusal.MALFORMED), "Closing {}: invalid ZooKeeper handshake: {}", describe(), e.getMessage());
             close();
         }
     }
@@ -699,15 +720,16 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean request(JuteReader frame) {
         int length = frame.remaining();
         if (length < REQUEST_HEADER_BYTES) {
-            LOG.warn(refused(Refusal.MALFORMED), "Closing {}: a request of {} bytes has no header", remoteAddress(), length);
+            LOG.warn(refused(Refusal.MALFORMED), "Closing {}: a request of {} bytes has no header", describe(RequestType.UNKNOWN.label()), length);
             close();
             return false;
         }
         try {
             int xid = frame.readInt();
             int opcode = frame.readInt();
+            lastOpcode = opcode;
             if (length > options.frameBytesMax() && !(allowsLargeMultiReads && opcode == OpCode.MULTI_READ)) {
-                onInvalidLength(length);
+                onInvalidLength(length, opcode);
                 return false;
             }
             reception.onRequest(this, xid, opcode, frame.buffer(), frame.position(), frame.remaining());
@@ -781,9 +803,13 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private String lastOperation() {
+        return phase == Phase.OPEN ? "last request " + RequestType.of(lastOpcode).label() : "connect";
+    }
+
     /** For what has gone wrong in this server with a request of this client, and concerns nobody else. */
     public void closeAfterError(Throwable cause) {
-        LOG.error(refused(Refusal.INTERNAL_ERROR), "Closing {} after an internal error", remoteAddress(), cause);
+        LOG.error(refused(Refusal.INTERNAL_ERROR), "Closing {} after an internal error", describe(lastOperation()), cause);
         close();
     }
 }

@@ -272,7 +272,7 @@ final class ConnectionInput {
             return true;
         }
         if (frames.invalidLength().isPresent()) {
-            connection.onInvalidLength(frames.invalidLength().getAsInt());
+            connection.onInvalidLength(frames.invalidLength().getAsInt(), frames.invalidOpcode());
         }
         return false;
     }

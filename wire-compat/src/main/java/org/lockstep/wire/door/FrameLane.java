@@ -170,7 +170,7 @@ final class FrameLane {
                     connection.refused(Refusal.UNFINISHED_INPUT),
                     "Closing {}: it has stalled during a large request, and other clients are waiting for that memory;"
                             + " check the client and its network, or raise the heap",
-                    connection.remoteAddress());
+                    connection.describe("incomplete request"));
             connection.close();
         }
     }

@@ -32,6 +32,7 @@ final class FrameQueue {
     private int incompleteFrameBytes;
     private long incompleteMemoryBytes;
     private OptionalInt invalidLength = OptionalInt.empty();
+    private int invalidOpcode;
 
     /** Takes ownership of {@code run}. */
     void add(ByteBuf run) {
@@ -53,7 +54,7 @@ final class FrameQueue {
         }
         setIncomplete(later.incompleteBytes, later.incompleteFrameBytes, later.incompleteMemoryBytes);
         if (later.invalidLength.isPresent()) {
-            invalidLength = later.invalidLength;
+            setInvalidLength(later.invalidLength.getAsInt(), later.invalidOpcode);
         }
     }
 
@@ -70,8 +71,13 @@ final class FrameQueue {
     }
 
     /** Records that the complete frames are followed by a length prefix that is out of range. */
-    void setInvalidLength(int length) {
+    void setInvalidLength(int length, int opcode) {
         invalidLength = OptionalInt.of(length);
+        invalidOpcode = opcode;
+    }
+
+    int invalidOpcode() {
+        return invalidOpcode;
     }
 
     OptionalInt invalidLength() {

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.wire.OpCode;
 
 /**
  * Splits a client's bytes into length-prefixed frames, and checks each length. It runs on the thread that reads the
@@ -95,7 +96,10 @@ final class FrameSplitter {
         }
         int length = partial.claimedLength();
         if (!isValid(length)) {
-            frames.setInvalidLength(length);
+            // The xid and the opcode usually come with the length. The refusal does not wait for them.
+            boolean hasHeader = input.readableBytes() >= 2 * Integer.BYTES;
+            int opcode = hasHeader ? input.getInt(input.readerIndex() + Integer.BYTES) : OpCode.ERROR;
+            frames.setInvalidLength(length, opcode);
             close();
         } else if (fillPartial(input, Integer.BYTES + length)) {
             frames.add(partial.take());

@@ -24,12 +24,17 @@ final class FirstViewWait {
         List<Integer> missing = context.electorate.voterIds().stream()
                 .filter(serverId -> serverId != context.self.serverId() && !present.contains(serverId))
                 .toList();
+        if (present.isEmpty()) {
+            // As far as it knows, it may as well have a new disk in an ensemble that is running.
+            return "it has not reached servers " + missing + ". If they have data, it copies theirs. If the ensemble"
+                    + " is new, it needs bootstrap.expect=" + context.options.bootstrapExpect()
+                    + " voters: start them now (in Kubernetes, with podManagementPolicy: Parallel)";
+        }
         int expected = context.options.bootstrapExpect();
         int majority = context.electorate.majority();
         return "a new ensemble starts once bootstrap.expect=" + expected + " voters are connected, and servers "
                 + missing
                 + " are missing"
-                + (present.isEmpty() ? ". Start them now (in Kubernetes, with podManagementPolicy: Parallel)" : "")
                 + (expected > majority
                         ? ". If the missing servers have no data, you can set bootstrap.expect=" + majority
                                 + " on every server"

@@ -97,7 +97,7 @@ public final class EventReport {
         fields.put(
                 "text",
                 hidden == null
-                        ? event.text()
+                        ? event.text() + (event.times() == 1 ? "" : " (" + event.times() + " times within a minute)")
                         : "See the log for a change of " + hidden + ", whose value is not public");
         if (tag.pauseMillis() > 0) {
             fields.put("pause_ms", tag.pauseMillis());

@@ -10,7 +10,7 @@ import org.lockstep.metrics.RecentEvents.Event;
 
 class EventReportTest {
     private static Map<String, Object> describe(EventTag tag, String text) {
-        return EventReport.describe(new Event(1, 0, tag, false, text), 1, 0);
+        return EventReport.describe(new Event(1, 0, tag, false, text, 1), 1, 0);
     }
 
     @Test

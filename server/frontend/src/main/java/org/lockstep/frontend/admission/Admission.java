@@ -74,7 +74,7 @@ public final class Admission {
     private Outcome validate(Request request) {
         Connection connection = request.connection;
         if (request.opcode() == OpCode.DELETE_CONTAINER) {
-            connection.close(Refusal.MALFORMED, "deleteContainer is not a request for clients; use delete");
+            request.close(Refusal.MALFORMED, "deleteContainer is not a request for clients; use delete");
             return Outcome.DONE;
         }
         if (connection.session().isReadOnly()) {
@@ -116,7 +116,7 @@ public final class Admission {
 
     private Outcome refuse(Request request, int error, Refusal kind, String why) {
         auditRefusal.accept(request);
-        request.connection.logRefusal(kind, why);
+        request.logRefusal(kind, why);
         return request.refuse(error);
     }
 

@@ -25,7 +25,7 @@ final class LargeRequests implements Stage {
             return Outcome.NEXT;
         }
         if (bytes + frameBytes > config.largeBytesMax()) {
-            request.connection.close(
+            request.close(
                     Refusal.LARGE_REQUEST, "its request would take the requests in flight above largeRequestMaxBytes");
             return Outcome.DONE;
         }

@@ -45,7 +45,7 @@ final class RequestThrottle extends Gate implements Stage {
                 return Outcome.NOT_YET;
             }
             if (config.dropsLate() && isOlderThan(request, connection.session().timeoutMillis())) {
-                connection.close(Refusal.STALE, "its request has waited longer than the session timeout");
+                request.close(Refusal.STALE, "its request has waited longer than the session timeout");
                 return Outcome.DONE;
             }
         }

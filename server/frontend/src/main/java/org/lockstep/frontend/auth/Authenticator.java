@@ -59,7 +59,7 @@ public final class Authenticator implements Stage {
             if (request.previous() != null) {
                 return Outcome.NOT_YET; // it was let in before a reload, and its reply comes first
             }
-            connection.logRefusal(Refusal.UNAUTHENTICATED, "it has not authenticated, which this server requires");
+            request.logRefusal(Refusal.UNAUTHENTICATED, "it has not authenticated, which this server requires");
             return replyAndClose(request, ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH);
         }
         request.identities = connection.identities();
@@ -101,7 +101,7 @@ public final class Authenticator implements Stage {
             sasl.receive(request, bodyOf(request).readBuffer());
             return request.suspend();
         } catch (MalformedRecordException e) {
-            request.connection.logClose(Refusal.MALFORMED, "its SASL request has no token");
+            request.logClose(Refusal.MALFORMED, "its SASL request has no token");
             return replyAndClose(request, ErrorCode.AUTH_FAILED);
         }
     }

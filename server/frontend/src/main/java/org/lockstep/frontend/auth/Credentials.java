@@ -1,6 +1,5 @@
 package org.lockstep.frontend.auth;
 
-import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,7 +34,7 @@ final class Credentials {
 
     /** Handles an AuthPacket; on success the connection's identities have grown. Returns the error code for the reply. */
     int auth(Connection connection, JuteReader body) {
-        SocketAddress client = connection.channel.remoteAddress();
+        String client = connection.channel.describe("auth");
         try {
             body.readInt(); // type: always 0
             String scheme = body.readString();
@@ -76,7 +75,7 @@ final class Credentials {
             return ErrorCode.OK;
         }
         connection.pipelineStats().ensembleAuthFailures++;
-        LOG.warn("Closing {}: it expects the ensemble '{}', but this is {} (ensembleAuthName)", connection.channel.remoteAddress(),
+        LOG.warn("Closing {}: it expects the ensemble '{}', but this is {} (ensembleAuthName)", connection.channel.describe("auth"),
                 ClientText.shown(wanted), names);
         connection.channel.close();
         return ErrorCode.AUTH_FAILED;
@@ -125,7 +124,7 @@ final class Credentials {
     int acceptProof(Connection connection, String scheme, ProviderAuth.Proof proof) {
         if (proof.err() != ErrorCode.OK) {
             LOG.warn("Authentication of {} failed: the provider for {} rejected the credentials (error {})",
-                    connection.channel.remoteAddress(), scheme, proof.err());
+                    connection.channel.describe("auth"), scheme, proof.err());
             return ErrorCode.AUTH_FAILED;
         }
         return hold(connection, connection.identities().with(proof.ids()).withUserNames(proof.userNames()));
@@ -135,7 +134,7 @@ final class Credentials {
         ClientLimits limits = options.get().limits();
         LOG.warn("Authentication of {} failed: {} would exceed the limit for one connection ({} identities, {} bytes in "
                 + "total); use fewer, or raise maxIdentities",
-                connection.channel.remoteAddress(), what, limits.maxIdentities(),
+                connection.channel.describe("auth"), what, limits.maxIdentities(),
                 limits.identityBytesMax());
         return ErrorCode.AUTH_FAILED;
     }

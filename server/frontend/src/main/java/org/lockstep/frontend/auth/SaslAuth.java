@@ -79,7 +79,7 @@ final class SaslAuth {
         if (result.failure() != null) {
             LOG.warn(
                     "Authentication of {} failed during SASL: {}",
-                    connection.channel.remoteAddress(),
+                    connection.channel.describe("sasl"),
                     ClientText.shown(result.failure()));
             err = credentials.errorOfSasl();
         } else if (result.name() != null) {

@@ -13,6 +13,7 @@ import org.lockstep.state.requests.ReadPlan;
 import org.lockstep.state.requests.Reply;
 import org.lockstep.wire.ErrorCode;
 import org.lockstep.wire.RequestType;
+import org.lockstep.wire.door.Refusal;
 
 /**
  * A client's request, from its arrival to its reply.
@@ -123,6 +124,22 @@ public final class Request implements Pending {
 
     public int opcode() {
         return opcode;
+    }
+
+    /** As {@link Connection#logRefusal}, with the operation. */
+    public void logRefusal(Refusal kind, String why) {
+        connection.logRefusal(kind, type.label() + ": " + why);
+    }
+
+    /** Counts and logs that the connection is about to be closed because of this request. */
+    public void logClose(Refusal kind, String why) {
+        connection.logClose(kind, type.label() + ": " + why);
+    }
+
+    /** Closes the connection at once because of this request. */
+    public void close(Refusal kind, String why) {
+        logClose(kind, why);
+        connection.channel.close();
     }
 
     public RequestType type() {

@@ -131,8 +131,8 @@ public final class UnreadOutput {
 
     private void drop(Connection connection, String why) {
         LOG.warn(connection.channel.refused(Refusal.UNREAD_OUTPUT),
-                "Closing {} of session 0x{}: the client is not reading, and {} bytes are queued for it, {}",
-                connection.channel.remoteAddress(), Long.toHexString(connection.sessionId()), connection.unreadBytes, why);
+                "Closing {}: the client is not reading, and {} bytes are queued for it, {}",
+                connection.channel.describe(), connection.unreadBytes, why);
         connection.channel.abort();
         closed(connection);
     }

@@ -45,6 +45,7 @@ public final class ConnectionImport {
 
     /** Runs {@code resumed} just before the client's requests are let in, or else closes the connection. */
     public void resume(Connection connection, KeptClient client, Runnable resumed) {
+        connection.channel.setSessionId(client.session().id());
         if (!mayKeepIdentities(client.identities())) {
             connection.close(Refusal.NOT_SERVING, "it must authenticate again after the restart");
             return;

@@ -128,7 +128,7 @@ final class Expiries {
         submit(OpCode.EXPIRE_SESSION, sessionId, attach, reply -> {
             if (reply.err == ErrorCode.OK) {
                 count++;
-                wave.add(clock.nowMillis());
+                wave.add(sessionId, clock.nowMillis());
                 directory.explainExpiry(sessionId, reason);
             }
             done.onPlace(reply);

@@ -120,7 +120,7 @@ public final class Handshakes {
     private void refuseAsBehind(Connection connection, ConnectRequest request) {
         LOG.info(connection.channel.refused(Refusal.CLIENT_AHEAD),
                 "Refusing {}: it has seen zxid 0x{}, this server is at 0x{}; it must try another server",
-                connection.channel.remoteAddress(), Long.toHexString(request.lastZxidSeen()),
+                connection.channel.describe(), Long.toHexString(request.lastZxidSeen()),
                 Long.toHexString(state.lastZxid()));
         connection.channel.close();
     }
@@ -131,14 +131,14 @@ public final class Handshakes {
             // Its list of servers has those of both ensembles, and only the other one takes writes.
             LOG.info(connection.channel.refused(Refusal.NOT_SERVING),
                     "Closing {}: this ensemble follows a running ZooKeeper, and the client does not allow read-only mode",
-                    connection.channel.remoteAddress());
+                    connection.channel.describe());
             connection.channel.close();
         } else if (request.sessionId() == 0) {
             create(connection, timeoutMillis);
         } else if (state.hasSession(request.sessionId())) {
             readmit(connection, request, timeoutMillis);
         } else if (state.isFollower()) {
-            closeAsForeign(connection, request.sessionId());
+            closeAsForeign(connection);
         } else {
             connection.refuseSession(Refusal.SESSION_GONE, "its session has ended");
         }
@@ -171,7 +171,7 @@ public final class Handshakes {
     private void created(Connection connection, long sessionId, byte[] password, int timeoutMillis, long submittedNanos, Reply reply) {
         if (reply.err != ErrorCode.OK) {
             LOG.warn(connection.channel.refused(Refusal.SESSION_GONE),
-                    "Closing {}: its session 0x{} could not be created: error {}", connection.channel.remoteAddress(),
+                    "Closing {}: its session 0x{} could not be created: error {}", connection.channel.describe(),
                     Long.toHexString(sessionId), reply.err);
             connection.channel.close();
             return;
@@ -199,9 +199,8 @@ public final class Handshakes {
         byte[] password = PasswordCheck.verify(request, state, passwords);
         if (password == null && passwords.haveSecret() && state.passwordHash(sessionId) == null) {
             LOG.warn(connection.channel.refused(Refusal.SESSION_PASSWORD),
-                    "Refusing {}: wrong password for session 0x{}. If many clients are refused, sessionSecretFile differs "
-                    + "between servers, or sessionSecretUse=required was set too early",
-                    connection.channel.remoteAddress(), Long.toHexString(sessionId));
+                    "Refusing {}: wrong session password. If many clients are refused, sessionSecretFile differs "
+                    + "between servers, or sessionSecretUse=required was set too early", connection.channel.describe());
             connection.channel.refuseSession();
         } else if (password == null) {
             connection.refuseSession(Refusal.SESSION_PASSWORD, "wrong session password");
@@ -306,15 +305,14 @@ public final class Handshakes {
                     connection.close(Refusal.SESSION_GONE, "its session has moved to another connection");
                 }
             }
-            case ErrorCode.NOT_READ_ONLY -> closeAsForeign(connection, sessionId);
+            case ErrorCode.NOT_READ_ONLY -> closeAsForeign(connection);
             default -> connection.close(Refusal.SESSION_GONE, "its session could not be resumed");
         }
     }
 
-    private void closeAsForeign(Connection connection, long sessionId) {
+    private void closeAsForeign(Connection connection) {
         LOG.info(connection.channel.refused(Refusal.NOT_SERVING),
-                "Closing {}: its session 0x{} belongs to the ensemble that this one follows",
-                connection.channel.remoteAddress(), Long.toHexString(sessionId));
+                "Closing {}: its session belongs to the ensemble that this one follows", connection.channel.describe());
         connection.channel.close();
     }
 

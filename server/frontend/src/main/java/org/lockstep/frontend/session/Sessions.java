@@ -179,8 +179,8 @@ public final class Sessions {
     }
 
     /** A connection with a session has closed, and its client had not asked for that. */
-    public void connectionLost() {
-        disconnections.add(clock.nowMillis());
+    public void connectionLost(long sessionId) {
+        disconnections.add(sessionId, clock.nowMillis());
     }
 
     /** A handshake or a hang-up was read. */

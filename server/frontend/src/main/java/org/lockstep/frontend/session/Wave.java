@@ -1,12 +1,17 @@
 package org.lockstep.frontend.session;
 
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.metrics.EventTag;
 import org.lockstep.metrics.Events;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs one line if something happens to several clients within a few seconds. */
+/**
+ * Logs one line if something happens to several sessions within a few seconds. A session that it keeps happening to,
+ * such as that of a client in a loop of reconnections, counts once.
+ */
 @NullMarked
 final class Wave {
     private static final Logger LOG = LoggerFactory.getLogger(Wave.class);
@@ -15,6 +20,8 @@ final class Wave {
 
     private final EventTag tag;
     private final String format;
+    private Set<Long> sessionIds = new HashSet<>();
+    private Set<Long> previousIds = Set.of();
     private int count;
     private long firstMillis;
     private long lastMillis;
@@ -25,17 +32,25 @@ final class Wave {
         this.format = format;
     }
 
-    void add(long nowMillis) {
+    void add(long sessionId, long nowMillis) {
         tick(nowMillis);
-        firstMillis = count++ == 0 ? nowMillis : firstMillis;
+        if (sessionIds.isEmpty()) {
+            firstMillis = nowMillis;
+            previousIds = nowMillis - lastMillis < WINDOW_MILLIS ? previousIds : Set.of();
+        }
         lastMillis = nowMillis;
+        if (sessionIds.add(sessionId) && !previousIds.contains(sessionId)) {
+            count++;
+        }
     }
 
     void tick(long nowMillis) {
-        if (count > 0 && nowMillis - firstMillis >= WINDOW_MILLIS) {
+        if (!sessionIds.isEmpty() && nowMillis - firstMillis >= WINDOW_MILLIS) {
             if (count >= CLIENTS_MIN) {
                 Events.info(LOG, tag, format, count, Math.max(1, lastMillis - firstMillis));
             }
+            previousIds = sessionIds;
+            sessionIds = new HashSet<>();
             count = 0;
         }
     }

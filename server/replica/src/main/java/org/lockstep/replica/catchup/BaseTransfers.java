@@ -287,10 +287,10 @@ public final class BaseTransfers {
         sender.start(new DeferredStream(transport, joiner.serverId(), head.encode(), sender));
     }
 
-    /** The joiner keeps asking while it copies the state, so this warns only once for each view. */
+    /** The joiner keeps asking while it copies the state, so this warns only once for each view. An empty disk is no fault. */
     private void onLogTooShort(int joinerId, BulkHead wanted) {
         Long viewId = wanted.transfer().value().viewId();
-        if (!viewId.equals(warnedForView.put(joinerId, viewId))) {
+        if (!wanted.from().equals(Position.START) && !viewId.equals(warnedForView.put(joinerId, viewId))) {
             LOG.warn("Server {} is at {}, and this server's log does not continue from there: it needs a full state transfer",
                     joinerId, wanted.from());
         }

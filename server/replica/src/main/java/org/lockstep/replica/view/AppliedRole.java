@@ -1,5 +1,7 @@
 package org.lockstep.replica.view;
 
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.Effect;
 import org.lockstep.ensemble.core.Role;
@@ -17,6 +19,9 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class AppliedRole {
     private static final Logger LOG = LoggerFactory.getLogger(AppliedRole.class);
+
+    /** The roles that were logged since this server began to serve from outside the view. */
+    private final Set<Role> loggedOutside = new HashSet<>();
 
     private Role role = Role.STARTING;
     private String cause = Role.START_CAUSE;
@@ -37,7 +42,13 @@ final class AppliedRole {
 
     void apply(Effect.RoleChanged change) {
         set(change.role(), change.cause());
-        if (change.leavesView()) {
+        if (!change.previous().servesClients() || change.previous().isInView()) {
+            loggedOutside.clear();
+        }
+        if (role.servesClients() && !role.isInView() && !loggedOutside.add(role)) {
+            // While links come up, the reason for a standby can change back and forth many times a second.
+            LOG.debug("This server is {} again: {}", role.label(), cause);
+        } else if (change.leavesView()) {
             Events.info(
                     LOG,
                     EventTag.ROLE,
@@ -45,7 +56,9 @@ final class AppliedRole {
                     change.decided().viewId(),
                     cause);
         } else if (role instanceof Role.Waiting waiting && waiting.reason() == WaitReason.FIRST_VIEW) {
-            Events.info(LOG, EventTag.ROLE, "This server is waiting for the first view: {}", cause);
+            Events.info(LOG, EventTag.ROLE, "This server has no data yet: {}", cause);
+        } else if (role instanceof Role.CatchingUp) {
+            Events.info(LOG, EventTag.ROLE, "This server is catching up: {}", cause); // a stall has its own line
         } else if (!(role instanceof Role.Installing || change.previous() instanceof Role.Installing)) {
             log(change.previous().servesClients() && !role.servesClients()); // a new view has its own line
         }
@@ -70,6 +83,12 @@ final class AppliedRole {
         boolean served = role.servesClients();
         set(excluded, why);
         log(served);
+    }
+
+    /** This incarnation is over by its own choice, such as to use the state that it has copied. */
+    void reinitialize(String why) {
+        set(new Role.Excluded(), why);
+        Events.info(LOG, EventTag.ROLE, "This server reopens its data: {}", why);
     }
 
     /** The whole replica is over, and whoever stops it logs why. */

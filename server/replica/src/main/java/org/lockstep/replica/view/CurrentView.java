@@ -195,6 +195,12 @@ public final class CurrentView {
         dropClients();
     }
 
+    /** The replica is about to be reopened, which is no exclusion. */
+    public void reinitialize(String cause) {
+        role.reinitialize(cause);
+        dropClients();
+    }
+
     /** The replica has failed. */
     public void abandon() {
         role.abandon();
