@@ -129,7 +129,7 @@ choose_archive() {
 # server's ports, files or memory. They include those of the JVM's own variables. Sets TRIAL_LOGS to the files to delete afterwards.
 find_trial_flags() {
     local most
-    TRIAL_FLAGS=() TRIAL_LOGS=()
+    TRIAL_FLAGS=(-XX:TieredStopAtLevel=1) TRIAL_LOGS=()
     add_trial_text "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
     add_trial_flags "$@"
     add_trial_text "${_JAVA_OPTIONS:-}"

@@ -80,7 +80,11 @@ mark_restart() {
 # Ends the script if the server of the pid file runs, and could not start again.
 check_restart() {
     find_pid_file
-    ! is_running || OLD_PID=$PID UNIT='' require_start
+    is_running || return 0
+    OLD_PID=$PID UNIT='' require_start
+    # Finding that file takes a JVM. Sparing stop and start theirs makes up for the check's.
+    # shellcheck disable=SC2034
+    ZOOPIDFILE=$PID_FILE
 }
 
 check_service() {
