@@ -74,12 +74,12 @@ class FlushFailureTest {
             Files.createFile(arm);
             client.create("/before", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             Await.until(server, () -> server.word("srvr").matches("(?s).*Disk: nearly full.*Out of: disk quota.*"));
-            assertThrows(KeeperException.SystemErrorException.class, () -> client.setData("/before", null, -1));
+            assertThrows(KeeperException.SystemErrorException.class, () -> client.setData("/before", new byte[1], -1));
             assertNotNull(client.exists("/before", false));
 
             Files.delete(arm);
             Await.until(server, () -> !server.word("srvr").contains("Disk: "));
-            client.setData("/before", null, -1);
+            client.setData("/before", new byte[1], -1);
             client.close();
         }
     }
