@@ -1,7 +1,10 @@
 package org.lockstep.frontend.session;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.frontend.connection.FrontendClock;
+import org.lockstep.frontend.session.ExpiryQueue.Suspects;
 import org.lockstep.metrics.EventTag;
 import org.lockstep.replica.apply.Pending;
 import org.lockstep.replica.intake.RequestOrder;
@@ -16,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class Expiries {
     private static final Logger LOG = LoggerFactory.getLogger(Expiries.class);
     /** A rack of clients that is gone must not hold up those that are there. */
-    private static final int SESSIONS_PER_MARKER_MAX = 1_000;
+    private static final int SUSPECTS_MAX = 1_000;
 
     private static final byte[] NOTHING = {};
 
@@ -27,10 +30,7 @@ final class Expiries {
     private final SessionDirectory directory;
     private final FrontendClock clock;
     private final Wave wave = new Wave(EventTag.EXPIRIES, "This server expired {} sessions within {} ms");
-    /** A marker from before this server left a view says nothing. */
-    private int viewsLeft;
-
-    private boolean decidesNextTick;
+    private final Queue<Suspects> decidedNextTick = new ArrayDeque<>();
     private long count;
 
     Expiries(
@@ -56,40 +56,33 @@ final class Expiries {
         wave.tick(now);
     }
 
-    void leaveView() {
-        viewsLeft++;
-        decidesNextTick = false;
-    }
-
-    /** Sends a marker if any session is due, unless one is in flight. */
+    /** Sends a marker for the sessions that have become due. On slow disks, earlier ones may still be in flight. */
     void tick(long now) {
-        if (decidesNextTick) {
-            decidesNextTick = false;
-            decide();
+        while (!decidedNextTick.isEmpty()) {
+            decide(decidedNextTick.remove());
         }
-        if (stops.checkRunning() && !queue.hasSuspects() && queue.suspectDue(now, SESSIONS_PER_MARKER_MAX)) {
-            int asked = viewsLeft;
-            submit(OpCode.MARKER, 0, 0, reply -> {
-                if (asked == viewsLeft) {
-                    onMarker(now);
-                }
-            });
+        if (stops.checkRunning()) {
+            Suspects suspects = queue.suspectDue(now, SUSPECTS_MAX);
+            if (!suspects.sessions().isEmpty()) {
+                submit(OpCode.MARKER, 0, 0, _ -> onMarker(suspects, now));
+            }
         }
     }
 
-    private void onMarker(long sentMillis) {
+    private void onMarker(Suspects suspects, long sentMillis) {
         pauses.notice();
-        decidesNextTick = !queue.wasDisturbed() && ExpiryRules.isSlowMarker(clock.nowMillis() - sentMillis);
-        if (!decidesNextTick) {
-            decide();
+        if (!queue.wasDisturbed(suspects) && ExpiryRules.isSlowMarker(clock.nowMillis() - sentMillis)) {
+            decidedNextTick.add(suspects);
+        } else {
+            decide(suspects);
         }
     }
 
-    private void decide() {
+    private void decide(Suspects suspects) {
         boolean isRunning = stops.checkRunning();
         long now = clock.nowMillis();
-        boolean wasDisturbed = queue.wasDisturbed();
-        for (LocalSession session : queue.takeSuspects()) {
+        boolean wasDisturbed = queue.wasDisturbed(suspects);
+        for (LocalSession session : queue.take(suspects)) {
             if (!session.canExpire()) {
                 session.scheduled = false;
                 continue;

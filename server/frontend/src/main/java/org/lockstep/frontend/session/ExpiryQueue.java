@@ -2,6 +2,7 @@ package org.lockstep.frontend.session;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,8 +19,12 @@ final class ExpiryQueue {
     private final long tickMillis;
     private final TreeMap<Long, List<LocalSession>> buckets = new TreeMap<>();
     /** Were due, and wait for a marker. */
-    private final List<LocalSession> suspects = new ArrayList<>();
-    private boolean wasDisturbed;
+    private final Set<LocalSession> suspects = new HashSet<>();
+    private long disturbances;
+    private long disturbancesBeforeTick;
+
+    /** The sessions that wait for one marker. */
+    record Suspects(List<LocalSession> sessions, long disturbancesBefore) {}
 
     ExpiryQueue(long tickMillis) {
         this.tickMillis = tickMillis;
@@ -51,15 +56,15 @@ final class ExpiryQueue {
 
     /** Sorts all sessions in anew, because some have become due earlier. */
     void refill(Collection<LocalSession> sessions) {
-        Set<LocalSession> waiting = Set.copyOf(suspects);
         buckets.clear();
-        sessions.stream().filter(session -> !waiting.contains(session)).forEach(this::add);
+        sessions.stream().filter(session -> !suspects.contains(session)).forEach(this::add);
     }
 
-    /** Makes suspects of the sessions that are due, and returns whether there are any. */
-    boolean suspectDue(long nowMillis, int countMax) {
-        advance(nowMillis, countMax, suspects::add);
-        return hasSuspects();
+    /** Makes suspects of the sessions that are due, up to {@code totalMax} in all, and returns the new ones. */
+    Suspects suspectDue(long nowMillis, int totalMax) {
+        List<LocalSession> due = new ArrayList<>();
+        advance(nowMillis, totalMax - suspects.size(), due::add);
+        return new Suspects(due.stream().filter(suspects::add).toList(), disturbancesBeforeTick);
     }
 
     boolean hasSuspects() {
@@ -70,25 +75,24 @@ final class ExpiryQueue {
         return suspects.stream().anyMatch(session -> dueMillis(session) <= millis);
     }
 
-    List<LocalSession> takeSuspects() {
-        List<LocalSession> taken = List.copyOf(suspects);
-        suspects.clear();
-        return taken;
+    /** Returns those that still wait. None does if this server has left a view meanwhile. */
+    List<LocalSession> take(Suspects found) {
+        return found.sessions().stream().filter(suspects::remove).toList();
     }
 
     /** A view has begun, or this process was paused, so handshakes may be waiting here or at other servers. */
     void disturb() {
-        wasDisturbed = true;
+        disturbances++;
     }
 
     /** Whether that has happened since the tick that found the suspects began. */
-    boolean wasDisturbed() {
-        return wasDisturbed;
+    boolean wasDisturbed(Suspects found) {
+        return disturbances > found.disturbancesBefore();
     }
 
     /** To be called when a tick begins. */
     void forgetDisturbance() {
-        wasDisturbed &= hasSuspects();
+        disturbancesBeforeTick = disturbances;
     }
 
     /**

@@ -120,7 +120,6 @@ public final class Sessions {
     /** This process is in no view any more, and times no session. */
     public void leaveView() {
         stops.leaveView();
-        expiries.leaveView();
         refused.clear();
     }
 
