@@ -290,6 +290,10 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     /** Sends the output up to the next barrier. A client that keeps writing may always have another one pending. */
     public void releaseBarrier() {
         channel.settleEvent(barrierMarks.remove(), true);
+        if (isOpen()) {
+            clock.refresh();
+            session().answered(clock);
+        }
         if (isBackedUp()) {
             resumeLater();
         }

@@ -57,6 +57,11 @@ final class ExpiryRules {
         return ((startMillis + timeoutMillis) / tickMillis + 1) * tickMillis;
     }
 
+    /** Rule E2: the earliest start of the timer that outlasts the client's trust in a reply. */
+    static long startAfterReply(int timeoutMillis, long replyMillis) {
+        return replyMillis - timeoutMillis / 3;
+    }
+
     /** Rule E4: the timer of a session that this server takes over. */
     static SessionTimer takenOver(int timeoutMillis, boolean isOrphan, boolean joins, long nowMillis) {
         return new SessionTimer(timeoutMillis, nowMillis, !isOrphan, joins && isOrphan);

@@ -127,6 +127,10 @@ final class LocalSession implements ClientSession {
         if (firstAnswerMillis == NEVER) {
             firstAnswerMillis = clock.burstMillis();
         }
+        long startMillis = ExpiryRules.startAfterReply(timeoutMillis, clock.burstMillis());
+        if (startMillis > lastHeardMillis) {
+            heard(startMillis);
+        }
     }
 
     @Override
