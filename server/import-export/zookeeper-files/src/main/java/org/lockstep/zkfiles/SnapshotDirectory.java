@@ -52,8 +52,8 @@ public final class SnapshotDirectory {
     }
 
     /**
-     * Makes {@code tree} the newest snapshot, and returns its file. Own snapshots with a higher zxid are taken for those
-     * of another history, and renamed.
+     * Makes {@code tree} the newest snapshot, and returns its file. Own snapshots with a higher zxid are taken for
+     * those of another history, and renamed.
      *
      * @throws CancellationException once {@code isCancelled} holds
      */
@@ -123,6 +123,7 @@ public final class SnapshotDirectory {
         writeEpochs(abandoned.isEmpty() ? zxid : abandoned.getFirst().zxid());
         Path file = Files.move(draft, fileOf(zxid), StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(directory);
+        DurableFiles.syncDirectory(space.dataDir()); // the rename has changed both directories
         for (OwnSnapshot each : abandoned) {
             Path aside = directory.resolve("abandoned." + Long.toHexString(each.zxid()));
             Files.move(each.file(), aside, StandardCopyOption.ATOMIC_MOVE);

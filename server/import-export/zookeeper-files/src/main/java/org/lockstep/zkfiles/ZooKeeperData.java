@@ -99,6 +99,7 @@ public final class ZooKeeperData implements AutoCloseable {
             throw new ZooKeeperDataException(dataDir + " contains no ZooKeeper snapshots or transaction logs in version-2; use"
                     + " the dataDir from ZooKeeper's zoo.cfg");
         }
+        files.requireValidEpochs();
         ZooKeeperData data = new ZooKeeperData(files, scratch, progress);
         try {
             data.loadSnapshot(trustEmpty);

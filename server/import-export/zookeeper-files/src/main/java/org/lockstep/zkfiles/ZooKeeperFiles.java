@@ -99,7 +99,6 @@ public record ZooKeeperFiles(Path dataDir, List<Named> snapshots, List<Named> lo
 
     /** If ZooKeeper ran without this {@code dataLogDir}, its last writes are beside the snapshots. It refuses such a start too. */
     void requireNoLogsLeftOut(Path dataLogDir, long snapshotZxid) {
-        requireValidEpochs();
         for (Named stray : in(dataDir, dataDir).logs()) {
             if (logs.stream().anyMatch(log -> stray.zxid() < log.zxid() && log.zxid() <= snapshotZxid + 1)) {
                 continue; // the snapshot has all of its writes

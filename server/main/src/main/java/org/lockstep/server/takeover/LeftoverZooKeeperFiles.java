@@ -46,11 +46,6 @@ public final class LeftoverZooKeeperFiles {
         record = new ZooKeeperFilesRecord(dataDir, dataLogDir);
     }
 
-    /** Nothing to warn of: the server keeps the files current. */
-    public Optional<String> warning() {
-        return Optional.empty();
-    }
-
     /**
      * The zxid of the snapshot from which ZooKeeper has gone on, if that had all of this server's data. The server then
      * loses nothing if it takes over again.

@@ -52,7 +52,7 @@ class MetricsDocTest {
             new Topic(
                     "Storage",
                     "(disk|log|state|storage|io|startup|digest)_.*|.*fsync.*|lockstep_unsynced.*|snapshottime"
-                            + "|dbinittime"),
+                            + "|dbinittime|snapshot_overdue_.*"),
             new Topic("Memory", "memory_.*"),
             new Topic("Other metrics of ZooKeeper", ".*"));
 

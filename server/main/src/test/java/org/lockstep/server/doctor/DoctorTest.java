@@ -74,10 +74,10 @@ class DoctorTest {
         examine();
         Path data = directory.resolve("data");
         LockstepServer.start(ServerConfig.load(directory.resolve("zoo.cfg"))).close();
-        Exporter.write(data, data, data, Progress.silent());
+        Path exported = Exporter.write(data, data, data, Progress.silent()).file();
         examine();
         assertTrue(healthy);
-        Files.createFile(data.resolve("version-2/snapshot.900000000"));
+        Files.move(exported, exported.resolveSibling("snapshot.1"));
         assertSays(examine(), "FAIL +version-2 .* run lockstep restore .*");
     }
 
