@@ -349,7 +349,7 @@ stop() {
             echo STOPPED
             return 0
         fi
-        if [[ -e $data/next-snapshot.tmp || -e $data/version-2/next-snapshot.tmp ]]; then
+        if [[ -e $data/next-snapshot.tmp || -e $data/next-snapshot.replay || -e $data/version-2/next-snapshot.tmp ]]; then
             limit=$((STOP_TENTHS + SNAPSHOT_TENTHS))
         fi
         sleep 0.1

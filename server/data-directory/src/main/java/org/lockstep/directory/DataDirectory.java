@@ -307,6 +307,11 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
         SetAside.condemn(directory.resolve(FORGETFUL_MARK));
     }
 
+    /** For offline tools, once the log and the state are closed. It shares this one's lock, so do not close it. */
+    public StoppedDirectory asStopped() {
+        return new StoppedDirectory(lock, directory, logDirectory);
+    }
+
     /** Whether this disk was made in place of a damaged one. */
     public boolean isReplacement() {
         return Files.exists(directory.resolve(DirectoryMaker.REPLACEMENT_MARK));

@@ -40,7 +40,7 @@ public final class StoppedDirectory implements AutoCloseable {
         }
     }
 
-    private StoppedDirectory(DirectoryLock lock, Path statePath, Path separateLogPath) {
+    StoppedDirectory(DirectoryLock lock, Path statePath, Path separateLogPath) {
         this.lock = lock;
         this.statePath = statePath;
         this.separateLogPath = separateLogPath;

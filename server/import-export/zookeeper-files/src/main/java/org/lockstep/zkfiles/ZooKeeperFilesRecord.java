@@ -142,10 +142,11 @@ public final class ZooKeeperFilesRecord {
         if (before == null || before.snapshot == NONE || now.snapshot < before.snapshot) {
             return OptionalLong.empty();
         }
-        // A follower without transactions raises only its epoch. A leader or a standalone server writes a snapshot.
-        boolean hasRun = now.log > Math.max(before.log, now.snapshot)
-                || now.snapshot == before.snapshot && now.epoch > before.epoch
-                || !isOwn(now) && change().orElseThrow() != Change.NONE;
+        // Without transactions, an ensemble raises the epoch, and a standalone server writes the same snapshot again.
+        long own = isOwn(now) ? now.snapshot : before.snapshot;
+        boolean hasRun = now.log > Math.max(before.log, own)
+                || own == before.snapshot && now.epoch > before.epoch
+                || now.snapshot == before.snapshot && !isOwn(now) && change().orElseThrow() != Change.NONE;
         return hasRun ? OptionalLong.of(before.snapshot) : OptionalLong.empty();
     }
 

@@ -51,6 +51,7 @@ public final class LmdbStorage implements Storage {
     private final DataDirectory directory;
     private @Nullable ReceivedState imported;
     private volatile @Nullable LmdbStoredState state;
+    private volatile @Nullable LmdbLog log;
     private volatile boolean discardsState;
 
     /** @param hasPeers whether damaged files may be quarantined */
@@ -108,9 +109,17 @@ public final class LmdbStorage implements Storage {
 
     @Override
     public MemberLog openLog(boolean hasPeers) {
-        return hasPeers
+        LmdbLog opened = hasPeers
                 ? LmdbLog.openMember(directory, config.fsyncPolicy(), OPTIONS, metrics)
                 : LogRepair.open(directory, () -> LmdbLog.open(directory, config.fsyncPolicy(), OPTIONS, metrics));
+        log = opened;
+        return opened;
+    }
+
+    /** Whether this server's log, as a member, has slots after {@code applied}. It may have been closed. */
+    boolean hasSlotsAfter(Position applied) {
+        LmdbLog last = Objects.requireNonNull(log);
+        return last.copiedUpTo() == null && last.last().compareTo(applied) > 0;
     }
 
     /** Every use of the state begins here, so the data of an older release is converted before the first. */

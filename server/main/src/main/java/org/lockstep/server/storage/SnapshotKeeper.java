@@ -10,11 +10,15 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.backup.LiveSnapshot;
 import org.lockstep.directory.DataDirectory;
+import org.lockstep.directory.DirectoryReplacement;
+import org.lockstep.ensemble.core.Position;
+import org.lockstep.files.OwnerOnly;
 import org.lockstep.files.QuietThread;
 import org.lockstep.files.SpareSpace;
 import org.lockstep.metrics.Meters;
-import org.lockstep.server.admin.BackupSource.SnapshotFile;
+import org.lockstep.replica.disk.Positions;
 import org.lockstep.server.admin.BackupSource;
+import org.lockstep.server.admin.BackupSource.SnapshotFile;
 import org.lockstep.server.admin.LateSnapshot;
 import org.lockstep.server.config.ServerConfig;
 import org.lockstep.server.process.ServiceManager;
@@ -24,6 +28,7 @@ import org.lockstep.zkfiles.SnapshotDirectory;
 import org.lockstep.zkfiles.StoredTree;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperFilesRecord;
+import org.lockstep.zkfiles.recovery.Survivor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +44,7 @@ public final class SnapshotKeeper implements BackupSource.SnapshotFiles, AutoClo
     private static final long SLOW_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final ServerConfig config;
+    private final LmdbStorage storage;
     private final DataDirectory data;
     private final SnapshotDirectory directory;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -51,6 +57,7 @@ public final class SnapshotKeeper implements BackupSource.SnapshotFiles, AutoClo
 
     public SnapshotKeeper(ServerConfig config, LmdbStorage storage, MetricRegistry metrics) {
         this.config = config;
+        this.storage = storage;
         data = storage.directory();
         SpareSpace space = new SpareSpace(
                 config.dataDir(),
@@ -174,7 +181,7 @@ public final class SnapshotKeeper implements BackupSource.SnapshotFiles, AutoClo
             }
             if (wasCurrent || appliedZxid >= ZooKeeperData.newestFile(config.dataDir(), config.dataLogDir())) {
                 ServiceManager.extendStop();
-                write(tree, true);
+                writeWithLog(tree, Positions.ofMark(store.mark()));
             }
         } catch (IOException | RuntimeException e) {
             LOG.error(
@@ -182,6 +189,26 @@ public final class SnapshotKeeper implements BackupSource.SnapshotFiles, AutoClo
                             + " latest writes; to go back to it, run lockstep export",
                     path(),
                     why(e));
+        }
+    }
+
+    /**
+     * A member that the view could not do without has helped the others to acknowledge writes until its last moment.
+     * Only its log has those, and ZooKeeper may elect this server without the others.
+     */
+    private void writeWithLog(StoredTree checkpoint, Position applied) throws IOException {
+        Path scratch = config.dataDir().resolve("next-snapshot.replay");
+        DirectoryReplacement.deleteTree(scratch);
+        if (config.ensemble().size() == 1 || !storage.hasSlotsAfter(applied)) {
+            write(checkpoint, true);
+            return;
+        }
+        try (Survivor all = Survivor.replay(
+                        data.asStopped(), OwnerOnly.ensureDirectory(scratch), ServerRecovery.settings(config));
+                StoredTree tree = new StoredTree(all.snapshot())) {
+            write(tree, true);
+        } finally {
+            DirectoryReplacement.deleteTree(scratch);
         }
     }
 

@@ -82,7 +82,7 @@ public final class LeftoverZooKeeperFiles {
             if (isCopy) {
                 LOG.warn("{} is a copy of a server that had not stopped, from {} or later", dataDir, own.written());
             }
-        } else if (own != null && change != Change.NONE && record.wasPutBackAfter(own.file())) {
+        } else if (own != null && change == Change.NEWER && record.wasPutBackAfter(own.file())) {
             LOG.warn("{} was put there after {}, so that snapshot is not used", DirectoryFormat.NAME, own.file());
             return Optional.empty();
         }

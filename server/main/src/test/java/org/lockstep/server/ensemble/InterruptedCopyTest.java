@@ -37,7 +37,8 @@ class InterruptedCopyTest {
 
     @BeforeEach
     void copyAndRunOn() throws Exception {
-        standalone = new EmbeddedEnsemble(temp, "durable", 1).listing(1);
+        // Only lockstep-3 is put back to the moment of the kill, so later snapshots would give that away.
+        standalone = new EmbeddedEnsemble(temp, "durable", 1).listing(1).with("snapshotIntervalMillis", "0");
         directory = standalone.dataDir(1).resolve("lockstep-3");
         standalone.start(1);
         standalone.create(1, "/copied");
