@@ -73,7 +73,7 @@ class StartedAloneTest {
         crash(1);
 
         list(1);
-        ensemble.await("server 1 waits for the others", () -> log.has("servers [2, 3] are missing"));
+        ensemble.await("server 1 waits for the others", () -> log.has("not reached servers [2, 3]"));
         assertRefusesClients(1);
         ensemble.stop(2);
         ensemble.stop(3);
