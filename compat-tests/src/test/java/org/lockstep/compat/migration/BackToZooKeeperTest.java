@@ -38,6 +38,7 @@ import org.lockstep.wire.door.FreePorts;
 class BackToZooKeeperTest {
     private static final int TIMEOUT_MILLIS = 180_000;
     private static final int IN_FLIGHT = 20;
+    private static final byte[] DATA = new byte[1000];
 
     @TempDir
     private Path directory;
@@ -50,7 +51,7 @@ class BackToZooKeeperTest {
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final AtomicInteger names = new AtomicInteger();
 
-    /** Small logs and a high factor let a leader prefer its logs to a snapshot, as it does with a large tree. */
+    /** Logs that are small beside the snapshot let a leader prefer its logs to a snapshot, as it does with a large tree. */
     private void prepare(String version, int size, boolean separateLog) throws IOException {
         List<String> addresses = new ArrayList<>();
         while (size > 1 && addresses.size() < size) {
@@ -64,7 +65,6 @@ class BackToZooKeeperTest {
                     .jvmFlag("-XX:TieredStopAtLevel=1")
                     .jvmFlag("-XX:+UseSerialGC")
                     .jvmFlag("-Dzookeeper.preAllocSize=16")
-                    .jvmFlag("-Dzookeeper.snapshotSizeFactor=100000")
                     .set("initLimit", "10")
                     .set("syncLimit", "5")
                     .set("maxSessionTimeout", Integer.toString(TIMEOUT_MILLIS));
@@ -102,7 +102,7 @@ class BackToZooKeeperTest {
     private void write(ServerProcess server) throws Exception {
         ZooKeeper client = connect(server);
         String path = "/w" + names.incrementAndGet();
-        acknowledged.add(client.create(path, new byte[100], OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+        acknowledged.add(client.create(path, DATA, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
         client.close();
     }
 
@@ -131,7 +131,7 @@ class BackToZooKeeperTest {
                 while (true) {
                     permits.acquire();
                     String name = "/w" + names.incrementAndGet();
-                    client.create(name, null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, (code, path, _, _) -> {
+                    client.create(name, DATA, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, (code, path, _, _) -> {
                         if (code == 0) {
                             acknowledged.add(path);
                         }
