@@ -124,8 +124,9 @@ public final class Recovery implements AutoCloseable {
         try (Survivor survivor = Survivor.replayAny(directory, begin(), settings)) {
             Findings findings = survivor.findings();
             ownZxid = findings.lastZxid();
-            // Intact files of an orderly stop that are older than the snapshot were put back on purpose.
-            boolean isIntact = findings.problems().isEmpty() && !RunMark.isIn(directory.dataDir());
+            // Intact files that are older than the snapshot, and no copy of a running server, were put back on purpose.
+            boolean isIntact =
+                    findings.problems().isEmpty() && !RunMark.isCopy(directory.dataDir(), directory.dataLogDir());
             if (snapshot == null || isIntact || ownZxid >= snapshot.zxid()) {
                 return preparation.run(survivor, noteCopy(findings));
             }
