@@ -48,8 +48,10 @@ class RefusalsTest {
             long dropped = count(server, "connection_drop_count");
             new RawClient(server).close();
             Await.until("the drop is counted", () -> count(server, "connection_drop_count") == dropped + 1);
+            assertLogged(server, session(sessionId) + ", connect): wrong session password");
             assertLogged(server, "(no session, connect): it has seen zxid");
             assertNamed(server, "setWatches): the request length of 1280000 bytes", 1_280_000, OpCode.setWatches);
+            assertNamed(server, "unknown): unknown request type 77", 8, 77);
             assertNamed(server, "auth) failed", 8, OpCode.auth);
         }
     }

@@ -239,15 +239,16 @@ final class ReplyStreams implements BackgroundTasks.Task {
             if (!fits) {
                 connection.logRefusal(
                         Refusal.ANSWER_SIZE,
-                        type.label() + ": " + "the response exceeds the protocol's limit of 2 GiB; read fewer znodes at once"
+                        type,
+                        "the response exceeds the protocol's limit of 2 GiB; read fewer znodes at once"
                                 + " (in ClickHouse, lower max_block_size)");
             }
             String refusal = reply.refusal();
             if (refusal != null) {
-                connection.logRefusal(Refusal.ANSWER_SIZE, type.label() + ": " + refusal);
+                connection.logRefusal(Refusal.ANSWER_SIZE, type, refusal);
             }
             if (reply.hasRefusedWatch()) {
-                connection.logRefusal(Refusal.WATCHES, type.label() + ": " + ReadStage.NO_ROOM_FOR_WATCHES);
+                connection.logRefusal(Refusal.WATCHES, type, ReadStage.NO_ROOM_FOR_WATCHES);
             }
             int error = fits ? reply.error() : ErrorCode.MARSHALLING_ERROR;
             int frameBytes = HEADER_BYTES + (error == ErrorCode.OK ? (int) reply.length() : 0);

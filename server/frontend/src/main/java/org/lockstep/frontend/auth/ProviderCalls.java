@@ -79,7 +79,7 @@ final class ProviderCalls {
             if (now - each.dueMillis >= 0) {
                 LOG.warn(each.connection.channel.refused(Refusal.PROVIDER),
                         "Closing {}: an authentication provider did not answer within half of the session timeout; the client must "
-                        + "try another server", each.connection.channel.describe());
+                        + "try another server", each.connection.describe());
                 each.task.cancel(true);
                 each.connection.channel.close();
                 end(each, null);

@@ -257,7 +257,7 @@ public final class ProviderWrites implements Stage {
                 LOG.warn(
                         connection.channel.refused(Refusal.PROVIDER),
                         "Closing {}: the ACLs of its request could not be checked with the authentication provider: {}",
-                        connection.channel.describe(),
+                        connection.describe(),
                         why);
                 connection.channel.close();
             }

@@ -21,6 +21,7 @@ import org.lockstep.state.acl.Identities;
 import org.lockstep.state.requests.Reply;
 import org.lockstep.state.watches.Watcher;
 import org.lockstep.wire.Id;
+import org.lockstep.wire.RequestType;
 import org.lockstep.wire.door.ClientConnection;
 import org.lockstep.wire.door.ClientConnection.Pause;
 import org.lockstep.wire.door.ClientLog;
@@ -355,25 +356,30 @@ public final class Connection implements Watcher, FreshReads.Waiter {
 
     // ---- refusing and closing
 
+    /** Names the client in the log, with the oldest request that it is waiting for. */
+    public String describe() {
+        Request oldest = queue.first();
+        return oldest == null ? channel.describe() : channel.describe(oldest.type().label());
+    }
+
     /** Counts a refused request, and logs the first of each kind. */
-    public void logRefusal(Refusal kind, String why) {
+    public void logRefusal(Refusal kind, RequestType type, String why) {
         channel.refused(kind);
         long bit = 1L << kind.ordinal();
         if ((loggedRefusals & bit) == 0) {
             loggedRefusals |= bit;
-            LOG.warn(
-                    kind,
-                    "Refusing a request from {}, session 0x{}: {}",
-                    channel.remoteAddress(),
-                    Long.toHexString(sessionId()),
-                    why);
+            LOG.warn(kind, "Refusing a request from {}: {}", channel.describe(type.label()), why);
         }
     }
 
     /** Counts and logs why the connection is about to be closed, unless it is closed already. */
     public void logClose(Refusal kind, String why) {
+        logClose(kind, describe(), why);
+    }
+
+    void logClose(Refusal kind, String client, String why) {
         if (channel.isOpen()) {
-            LOG.info(channel.refused(kind), "Closing {}: {}", channel.remoteAddress(), why);
+            LOG.info(channel.refused(kind), "Closing {}: {}", client, why);
         }
     }
 

@@ -126,14 +126,14 @@ public final class Request implements Pending {
         return opcode;
     }
 
-    /** As {@link Connection#logRefusal}, with the operation. */
+    /** As {@link Connection#logRefusal}. */
     public void logRefusal(Refusal kind, String why) {
-        connection.logRefusal(kind, type.label() + ": " + why);
+        connection.logRefusal(kind, type, why);
     }
 
     /** Counts and logs that the connection is about to be closed because of this request. */
     public void logClose(Refusal kind, String why) {
-        connection.logClose(kind, type.label() + ": " + why);
+        connection.logClose(kind, connection.channel.describe(type.label()), why);
     }
 
     /** Closes the connection at once because of this request. */

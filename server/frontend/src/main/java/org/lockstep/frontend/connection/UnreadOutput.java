@@ -132,7 +132,7 @@ public final class UnreadOutput {
     private void drop(Connection connection, String why) {
         LOG.warn(connection.channel.refused(Refusal.UNREAD_OUTPUT),
                 "Closing {}: the client is not reading, and {} bytes are queued for it, {}",
-                connection.channel.describe(), connection.unreadBytes, why);
+                connection.describe(), connection.unreadBytes, why);
         connection.channel.abort();
         closed(connection);
     }

@@ -120,7 +120,7 @@ public final class Handshakes {
     private void refuseAsBehind(Connection connection, ConnectRequest request) {
         LOG.info(connection.channel.refused(Refusal.CLIENT_AHEAD),
                 "Refusing {}: it has seen zxid 0x{}, this server is at 0x{}; it must try another server",
-                connection.channel.describe(), Long.toHexString(request.lastZxidSeen()),
+                connection.describe(), Long.toHexString(request.lastZxidSeen()),
                 Long.toHexString(state.lastZxid()));
         connection.channel.close();
     }
@@ -131,7 +131,7 @@ public final class Handshakes {
             // Its list of servers has those of both ensembles, and only the other one takes writes.
             LOG.info(connection.channel.refused(Refusal.NOT_SERVING),
                     "Closing {}: this ensemble follows a running ZooKeeper, and the client does not allow read-only mode",
-                    connection.channel.describe());
+                    connection.describe());
             connection.channel.close();
         } else if (request.sessionId() == 0) {
             create(connection, timeoutMillis);
@@ -171,7 +171,7 @@ public final class Handshakes {
     private void created(Connection connection, long sessionId, byte[] password, int timeoutMillis, long submittedNanos, Reply reply) {
         if (reply.err != ErrorCode.OK) {
             LOG.warn(connection.channel.refused(Refusal.SESSION_GONE),
-                    "Closing {}: its session 0x{} could not be created: error {}", connection.channel.describe(),
+                    "Closing {}: its session 0x{} could not be created: error {}", connection.describe(),
                     Long.toHexString(sessionId), reply.err);
             connection.channel.close();
             return;
@@ -200,7 +200,7 @@ public final class Handshakes {
         if (password == null && passwords.haveSecret() && state.passwordHash(sessionId) == null) {
             LOG.warn(connection.channel.refused(Refusal.SESSION_PASSWORD),
                     "Refusing {}: wrong session password. If many clients are refused, sessionSecretFile differs "
-                    + "between servers, or sessionSecretUse=required was set too early", connection.channel.describe());
+                    + "between servers, or sessionSecretUse=required was set too early", connection.describe());
             connection.channel.refuseSession();
         } else if (password == null) {
             connection.refuseSession(Refusal.SESSION_PASSWORD, "wrong session password");
@@ -312,7 +312,7 @@ public final class Handshakes {
 
     private void closeAsForeign(Connection connection) {
         LOG.info(connection.channel.refused(Refusal.NOT_SERVING),
-                "Closing {}: its session belongs to the ensemble that this one follows", connection.channel.describe());
+                "Closing {}: its session belongs to the ensemble that this one follows", connection.describe());
         connection.channel.close();
     }
 
