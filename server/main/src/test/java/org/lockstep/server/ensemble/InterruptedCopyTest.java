@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.server.StartException;
 
 /** A server is killed while {@code cp} writes a cold copy into its files. */
@@ -121,6 +122,7 @@ class InterruptedCopyTest {
 
     /** The files keep their inodes. */
     private void killDuringCopyOf(String names) throws IOException {
+        DirectoryReplacement.deleteTree(directory.resolveSibling("version-2")); // a kill leaves no snapshot of a stop
         for (String name : read().keySet()) {
             if (!killed.containsKey(name)) {
                 Files.delete(directory.resolve(name));
