@@ -118,6 +118,21 @@ class BarrierRepliesTest {
         assertTrue(client.isClosedWithoutAWord());
     }
 
+    @Test
+    void theSessionOutlastsItsClientsTrustInAHeldReply() throws Exception {
+        int underTwoThirds = RawClient.TIMEOUT_MILLIS * 6 / 10;
+        client.ask(OpCode.SET_DATA, RawClient.setBody("/locks", "late"));
+        FrontendRig.await(() -> server.pendingBarriers() == 1);
+        rig.advance(underTwoThirds);
+        server.completeBarrier();
+        assertEquals(ErrorCode.OK, client.answer().err());
+
+        rig.advance(underTwoThirds);
+        assertTrue(server.hasSession(client.sessionId));
+        rig.advance(400);
+        assertFalse(server.hasSession(client.sessionId));
+    }
+
     /** Counts the handshake and the requests of {@link #start} too. */
     private void awaitReceived(int frames) throws InterruptedException {
         FrontendRig.await(() ->

@@ -54,6 +54,11 @@ final class SharedTroubles {
         FAR_OBSERVER_ON_SLOW_DISKS,
         /** A dead client's session ends two commits after it is due. */
         DEATH_ON_SLOW_DISKS,
+        /** The same while earlier sessions are still ending. */
+        MANY_DEATHS_ON_SLOW_DISKS,
+        /** A client is cut off right after a slow reply, and the disks recover. */
+        LATE_REPLY,
+        LATE_REPLY_OF_AN_OBSERVER,
         /** The clients of the survivors move while the dead member holds up all commits. */
         RECONNECTION_IN_A_VIEW_CHANGE,
         /** The view change outlasts a session's timeout. The observer's clients move, and keep their sessions. */
@@ -200,6 +205,9 @@ final class SharedTroubles {
             case OBSERVER_ON_SLOW_DISKS -> slowDisks(8500 * MILLI, () -> pass(TROUBLE_NANOS));
             case FAR_OBSERVER_ON_SLOW_DISKS -> slowDownBesideFarObserver();
             case DEATH_ON_SLOW_DISKS -> dieOnSlowDisks(victim);
+            case MANY_DEATHS_ON_SLOW_DISKS -> dieInARow(victim);
+            case LATE_REPLY -> replyLate(victim);
+            case LATE_REPLY_OF_AN_OBSERVER -> replyLate(machines.get(3));
             case RECONNECTION_IN_A_VIEW_CHANGE -> slowDisks(3 * SECOND, () -> reconnectInViewChange(victim));
             case MOVE_AFTER_A_PROXY_FAILS -> moveAfterProxyFails(victim);
             case CRASH_BESIDE_AN_OBSERVER -> slowDisks(5500 * MILLI, () -> crashBesideObserver(victim));
@@ -289,6 +297,47 @@ final class SharedTroubles {
             long meanMillis = lateNanos / holders.size() / MILLI;
             require(meanMillis <= 6500, "a lock passes on %d ms late on average", meanMillis); // two fsyncs and a tick
         });
+    }
+
+    private void dieInARow(Machine machine) {
+        List<SteadyClient> holders = IntStream.range(0, 12)
+                .mapToObj(i -> new SteadyClient(simulation, machine.serverId(), Work.READS))
+                .toList();
+        pass(SECOND);
+        slowDisks(3 * SECOND, () -> {
+            pass(15 * SECOND); // until slow disks no longer count as an outage
+            for (int i = 0; i < holders.size(); i++) {
+                world.after(i * 1100 * MILLI, holders.get(i)::leave);
+            }
+            long lateNanos = 0;
+            for (SteadyClient holder : holders) {
+                world.runTo(() -> !machine.state().hasSession(holder.sessionId()), 2 * TROUBLE_NANOS);
+                lateNanos += world.now() - holder.sentAt() - SteadyClient.TIMEOUT_MILLIS * MILLI;
+            }
+            long meanMillis = lateNanos / holders.size() / MILLI;
+            require(meanMillis <= 5800, "a lock passes on %d ms late on average", meanMillis);
+        });
+    }
+
+    private void replyLate(Machine machine) {
+        List<SteadyClient> holders = new ArrayList<>();
+        for (int i = 0; i < 17; i++) {
+            holders.add(new SteadyClient(simulation, machine.serverId(), Work.IDLE));
+            pass(MILLI); // the time names its znode
+        }
+        pass(SECOND);
+        slowDisks(8500 * MILLI, () -> {
+            pass(TROUBLE_NANOS); // until slow disks no longer count as an outage
+            for (SteadyClient holder : holders) { // at all phases of an fsync
+                holder.askAndFallSilent();
+                pass(500 * MILLI);
+            }
+        });
+        pass(TROUBLE_NANOS);
+        require(
+                holders.stream().noneMatch(holder -> machine.state().hasSession(holder.sessionId())),
+                "a dead session lives%n%s",
+                simulation);
     }
 
     private void reconnectInViewChange(Machine victim) {

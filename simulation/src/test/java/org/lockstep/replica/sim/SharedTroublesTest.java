@@ -49,7 +49,15 @@ class SharedTroublesTest {
         EVERY_EXPIRY_TAKES_TWO_MARKERS(
                 Scenario.DEATH_ON_SLOW_DISKS,
                 "a lock passes on",
-                edit("frontend/session/Expiries", "wasDisturbed = queue.wasDisturbed()", "wasDisturbed = true")),
+                edit("frontend/session/Expiries", "= queue.wasDisturbed(suspects)", "= true")),
+        A_MARKER_WAITS_FOR_THE_ONE_BEFORE(
+                Scenario.MANY_DEATHS_ON_SLOW_DISKS,
+                "a lock passes on",
+                edit("frontend/session/ExpiryQueue", "totalMax - suspects.size()", "hasSuspects() ? 0 : totalMax")),
+        A_LATE_REPLY_GIVES_NO_TIME(
+                Scenario.LATE_REPLY,
+                "while its client trusts it",
+                edit("frontend/session/LocalSession", "heard(startMillis);", "")),
         CLIENTS_WAIT_FOR_A_DEAD_MEMBER(
                 Scenario.RECONNECTION_IN_A_VIEW_CHANGE,
                 "cannot reconnect",

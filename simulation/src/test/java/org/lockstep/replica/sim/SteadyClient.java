@@ -113,6 +113,12 @@ final class SteadyClient {
         }
     }
 
+    /** It sends one more request, and then nothing. The C client does not ping while it waits for a reply. */
+    void askAndFallSilent() {
+        hasLeft = true;
+        line.ask();
+    }
+
     private void step() {
         if (hasLeft) {
             return;
