@@ -33,6 +33,12 @@ public final class LibC {
     public static final int O_RDWR = 2;
     private static final int MADV_RANDOM = 1;
     private static final long SIOCOUTQ = 0x5411;
+    private static final int O_RDONLY = 0;
+    private static final int F_SETSIG = 10;
+    private static final int F_SETLEASE = 1024;
+    private static final int F_RDLCK = 0;
+    private static final int SIGURG = 23;
+    private static final int EAGAIN = 11;
     private static final int STATVFS_BYTES = 112;
     private static final int F_FILES_OFFSET = 40;
     private static final int F_FAVAIL_OFFSET = 56;
@@ -41,6 +47,7 @@ public final class LibC {
     private static final Function OPEN = new Function("open", 2, ADDRESS, JAVA_INT);
     private static final Function CLOSE = new Function("close", JAVA_INT);
     private static final Function FALLOCATE = new Function("fallocate", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
+    private static final Function FCNTL = new Function("fcntl", 2, JAVA_INT, JAVA_INT, JAVA_INT);
     private static final Function IOCTL = new Function("ioctl", 2, JAVA_INT, JAVA_LONG, ADDRESS);
     private static final Function MADVISE = new Function("madvise", ADDRESS, JAVA_LONG, JAVA_INT);
     private static final Function MALLOC_TRIM = new Function("malloc_trim", JAVA_LONG);
@@ -93,6 +100,21 @@ public final class LibC {
 
     static void fallocate(int descriptor, long offset, long bytes) throws IOException {
         FALLOCATE.call(descriptor, 0, offset, bytes);
+    }
+
+    /**
+     * Whether the kernel refuses a read lease, as it does while any process has the file open for writing, even in
+     * another container. Network file systems refuse it for other reasons too. False for another user's file.
+     */
+    public static boolean refusesReadLease(Path file) throws IOException {
+        int descriptor = open(file, O_RDONLY);
+        try {
+            FCNTL.call(descriptor, F_SETSIG, SIGURG); // SIGIO would end this process if a writer came just now
+            Result lease = FCNTL.invoke(descriptor, F_SETLEASE, F_RDLCK);
+            return lease.value() == -1 && lease.errno() == EAGAIN;
+        } finally {
+            close(descriptor);
+        }
     }
 
     /** Returns how much of a socket's output its peer has not acknowledged. */

@@ -57,10 +57,9 @@ public final class ZooKeeperData implements AutoCloseable {
     public static void requireStopped(Path dataDir, Path dataLogDir) {
         for (Path directory : new LinkedHashSet<>(List.of(dataDir, dataLogDir))) {
             try {
-                long process = ProcessFiles.ownerOf(ZooKeeperFiles.versionTwo(directory));
-                if (process != 0) {
-                    throw new ZooKeeperDataException("process " + process + " has files in " + directory + " open: stop ZooKeeper first");
-                }
+                ProcessFiles.ownerOf(ZooKeeperFiles.versionTwo(directory)).ifPresent(process -> {
+                    throw new ZooKeeperDataException(process + " has files in " + directory + " open: stop ZooKeeper first");
+                });
             } catch (IOException e) {
                 LOG.debug("cannot tell whether {} is in use", directory, e);
             }

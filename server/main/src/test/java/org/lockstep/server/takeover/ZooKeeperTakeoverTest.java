@@ -17,6 +17,8 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -257,6 +259,17 @@ class ZooKeeperTakeoverTest {
         try (LockstepServer server = start(dataDir)) {
             assertTrue(server.lastZxid() > zxid);
         }
+    }
+
+    /** The search through /proc leaves out this process, just as it misses one in another container. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theDataOfAServerInAnotherContainerIsRefused() throws Exception {
+        try (OutputStream _ = Files.newOutputStream(dataDir.resolve("version-2/log." + Long.toHexString(zxid + 1)))) {
+            StartException why = assertThrows(StartException.class, () -> start(dataDir));
+            assertTrue(why.getMessage().contains("another container"), why.getMessage());
+        }
+        start(dataDir).close();
     }
 
     @Test
