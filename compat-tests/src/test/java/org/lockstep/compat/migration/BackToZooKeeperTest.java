@@ -76,7 +76,8 @@ class BackToZooKeeperTest {
             }
             apache.add(cleanup.closeLater(ApacheVersions.server(version, options)));
             lockstep.add(cleanup.closeLater(new LockstepProcess(options)));
-            Files.writeString(Files.createDirectories(apache.getLast().dataDir()).resolve("myid"), id + "\n");
+            Files.writeString(
+                    Files.createDirectories(apache.getLast().dataDir()).resolve("myid"), id + "\n");
         }
     }
 
@@ -131,12 +132,18 @@ class BackToZooKeeperTest {
                 while (true) {
                     permits.acquire();
                     String name = "/w" + names.incrementAndGet();
-                    client.create(name, DATA, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, (code, path, _, _) -> {
-                        if (code == 0) {
-                            acknowledged.add(path);
-                        }
-                        permits.release();
-                    }, null);
+                    client.create(
+                            name,
+                            DATA,
+                            OPEN_ACL_UNSAFE,
+                            CreateMode.PERSISTENT,
+                            (code, path, _, _) -> {
+                                if (code == 0) {
+                                    acknowledged.add(path);
+                                }
+                                permits.release();
+                            },
+                            null);
                     Thread.sleep(0, 200_000);
                 }
             } catch (InterruptedException e) {
@@ -210,7 +217,11 @@ class BackToZooKeeperTest {
         takeOver(version, 3, false);
         Path files = lockstep.getFirst().dataDir().resolve("version-2");
         Path saved = directory.resolve("saved");
-        assertEquals(0, new ProcessBuilder("cp", "-a", files.toString(), saved.toString()).start().waitFor());
+        assertEquals(
+                0,
+                new ProcessBuilder("cp", "-a", files.toString(), saved.toString())
+                        .start()
+                        .waitFor());
         stopOneByOneUnderLoad();
         DirectoryReplacement.deleteTree(files);
         Files.move(saved, files);
@@ -243,7 +254,11 @@ class BackToZooKeeperTest {
         Path saved = directory.resolve("saved");
         server.start();
         write(server);
-        assertEquals(0, new ProcessBuilder("cp", "-a", server.dataDir().toString(), saved.toString()).start().waitFor());
+        assertEquals(
+                0,
+                new ProcessBuilder("cp", "-a", server.dataDir().toString(), saved.toString())
+                        .start()
+                        .waitFor());
         server.stop();
         DirectoryReplacement.deleteTree(server.dataDir());
         Files.move(saved, server.dataDir());

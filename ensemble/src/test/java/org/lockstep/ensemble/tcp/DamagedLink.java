@@ -110,8 +110,8 @@ public final class DamagedLink {
         try {
             switch (damage.kind) {
                 case FLIP -> out.put(bytes).put(at, (byte) (bytes[at] ^ 1 << random.nextInt(8)));
-                case FLIP_LENGTH -> out.put(bytes).array()[Math.min(bytes.length - 1, 1 + at % 3)] ^=
-                        (byte) (1 << random.nextInt(8));
+                case FLIP_LENGTH ->
+                    out.put(bytes).array()[Math.min(bytes.length - 1, 1 + at % 3)] ^= (byte) (1 << random.nextInt(8));
                 case CUT -> out.put(bytes, 0, at).put(bytes, at + count, bytes.length - at - count);
                 case REPEAT -> out.put(bytes, 0, at + count).put(bytes, at, bytes.length - at);
                 case DELAY -> {

@@ -173,7 +173,8 @@ class DamagedLinkTest {
     void aStreamOfWhichNothingArrivesAnyMoreEnds() throws IOException {
         connect();
         TestNode.await(
-                "the lifeline", () -> one.call(() -> one.transport.peer(2).lifelines().size()) == 1);
+                "the lifeline",
+                () -> one.call(() -> one.transport.peer(2).lifelines().size()) == 1);
         List<String> events = new CopyOnWriteArrayList<>();
         byte[] head = new byte[5000];
         fault = (bytes, offset) -> bytes.length > head.length ? new byte[0] : bytes;
@@ -225,13 +226,17 @@ class DamagedLinkTest {
             PeerConnection connection = one.call(() -> one.transport.peer(2).connection());
             one.run(() -> {
                 for (long now = System.nanoTime(), i = 0; i < 30 && !connection.isOver(); i++, now += SECOND / 2) {
-                    connection.channel().pipeline().fireChannelRead(one.transport.frames().of(Frames.SIDE));
+                    connection
+                            .channel()
+                            .pipeline()
+                            .fireChannelRead(one.transport.frames().of(Frames.SIDE));
                     connection.checkSilence(now, 0, 2 * SECOND);
                 }
             });
             log.await("it still sends, but has stopped answering pings");
         } else {
-            socket.getOutputStream().write(ByteBuffer.wrap(frame(Frames.PING)).putInt(1 << 20).array());
+            socket.getOutputStream()
+                    .write(ByteBuffer.wrap(frame(Frames.PING)).putInt(1 << 20).array());
             DataInputStream in = new DataInputStream(socket.getInputStream());
             for (byte[] header; (header = in.readNBytes(Frames.HEADER_BYTES)).length > 0; ) {
                 if (Arrays.equals(in.readNBytes(ByteBuffer.wrap(header).getInt()), new byte[] {(byte) Frames.PING})) {
@@ -279,8 +284,7 @@ class DamagedLinkTest {
         assertProbe(".* came back intact", TestNode.patient(unlisted, one.options.peers()));
         PeerAddress misplaced =
                 new PeerAddress(5, "127.0.0.1", two.options.self().port());
-        assertProbe(
-                "it refused this server: .* but reached server 2", TestNode.patient(unlisted, List.of(misplaced)));
+        assertProbe("it refused this server: .* but reached server 2", TestNode.patient(unlisted, List.of(misplaced)));
         assertEquals(List.of("up 1"), two.events, "the running server's connection stays");
     }
 

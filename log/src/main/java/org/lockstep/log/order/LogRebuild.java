@@ -161,7 +161,9 @@ public final class LogRebuild {
             }
         }
         // Only a view's only sender uses every index.
-        return next == null || next.trim().ranks() != 1 || reaches(new Position(viewId, next.trim().lastIndex(0), 0));
+        return next == null
+                || next.trim().ranks() != 1
+                || reaches(new Position(viewId, next.trim().lastIndex(0), 0));
     }
 
     /** Notes which of a sender's slots up to {@code last} are missing, and returns false if they are too many. */
@@ -218,11 +220,16 @@ public final class LogRebuild {
         chain.begin(floor); // the new chains close the gaps
         for (Iterator<Position> rest = kept.iterator(); rest.hasNext(); ) {
             List<Slot> batch = new ArrayList<>();
-            for (long bytes = 0; bytes < COMMIT_BYTES && rest.hasNext(); bytes += batch.getLast().payload().length) {
-                batch.add(Objects.requireNonNull(remains.slots.get(rest.next())).read().run());
+            for (long bytes = 0;
+                    bytes < COMMIT_BYTES && rest.hasNext();
+                    bytes += batch.getLast().payload().length) {
+                batch.add(Objects.requireNonNull(remains.slots.get(rest.next()))
+                        .read()
+                        .run());
             }
-            long[] prevIndexes =
-                    batch.stream().mapToLong(slot -> chain.extend(slot.position())).toArray();
+            long[] prevIndexes = batch.stream()
+                    .mapToLong(slot -> chain.extend(slot.position()))
+                    .toArray();
             env.commit(txn -> table.put(txn, batch, SlotKind.SECURED, prevIndexes, applied, Pace.FULL), env::grow);
         }
     }

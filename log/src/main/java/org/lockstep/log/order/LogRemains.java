@@ -102,7 +102,8 @@ final class LogRemains implements AutoCloseable {
     private void addRow(LeafRows.Row row) {
         byte[] value = rows.valueOf(row);
         byte[] content = Arrays.copyOfRange(value, Math.min(value.length, Integer.BYTES), value.length);
-        if (content.length > 0 && Checksums.of(row.key(), content) == ByteBuffer.wrap(value).getInt()) {
+        if (content.length > 0
+                && Checksums.of(row.key(), content) == ByteBuffer.wrap(value).getInt()) {
             addRecord(new String(row.key(), StandardCharsets.UTF_8), content);
         } else if (row.key().length == SlotKey.BYTES) {
             ByteBuffer key = ByteBuffer.wrap(row.key());

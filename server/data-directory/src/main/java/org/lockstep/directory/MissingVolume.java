@@ -37,7 +37,8 @@ public final class MissingVolume {
             return;
         }
         if (Files.notExists(log)
-                && !wasMovedAside(dataLogDir, "{damaged,other-history,server,standalone,before-takeover}-", stateDisk)) {
+                && !wasMovedAside(
+                        dataLogDir, "{damaged,other-history,server,standalone,before-takeover}-", stateDisk)) {
             throw ofLog(dataDir, dataLogDir);
         }
         String logDisk = diskIdOf(log);

@@ -245,7 +245,12 @@ class ReplicaScenariosTest {
         int writes = 0;
         for (; !store.refusesWrites; writes++) {
             assertFalse(server.replica().requests().isFull());
-            submit(OpCode.SET_DATA, new JuteWriter().writeString("/n0").writeBuffer(new byte[1000]).writeInt(-1));
+            submit(
+                    OpCode.SET_DATA,
+                    new JuteWriter()
+                            .writeString("/n0")
+                            .writeBuffer(new byte[1000])
+                            .writeInt(-1));
             awaitAnswers(1);
         }
         assertTrue(writes > 250, "only " + writes);

@@ -28,8 +28,8 @@ record Origin(InetAddress address, boolean isOwnHost, boolean isEncrypted, boole
         InetAddress from = ((InetSocketAddress) channel.remoteAddress()).getAddress();
         InetAddress bound = ((InetSocketAddress) channel.parent().localAddress()).getAddress();
         boolean isForwarded = headers.contains("Forwarded") || headers.contains("X-Forwarded-For");
-        boolean isOwnHost =
-                !isForwarded && (from.equals(NetUtil.LOCALHOST4) || from.equals(NetUtil.LOCALHOST6) || from.equals(bound));
+        boolean isOwnHost = !isForwarded
+                && (from.equals(NetUtil.LOCALHOST4) || from.equals(NetUtil.LOCALHOST6) || from.equals(bound));
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         String hostName = headers.get("Host", "").replaceFirst(":\\d*$", "");
         return new Origin(from, isOwnHost, tls != null, tls != null && hasCertificate(tls), hostName);

@@ -39,7 +39,11 @@ final class ConfigSyntax {
     record Entry(int line, String key, String literal, String plain, String source) {
         /** The value that {@link Properties} reads if the text was garbled first, which leaves the escapes intact. */
         String literalAfter(UnaryOperator<String> garble) {
-            return load(garble.apply(source)).values().stream().findFirst().orElse("").toString().trim();
+            return load(garble.apply(source)).values().stream()
+                    .findFirst()
+                    .orElse("")
+                    .toString()
+                    .trim();
         }
     }
 

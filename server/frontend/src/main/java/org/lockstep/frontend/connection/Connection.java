@@ -359,7 +359,9 @@ public final class Connection implements Watcher, FreshReads.Waiter {
     /** Names the client in the log, with the oldest request that it is waiting for. */
     public String describe() {
         Request oldest = queue.first();
-        return oldest == null ? channel.describe() : channel.describe(oldest.type().label());
+        return oldest == null
+                ? channel.describe()
+                : channel.describe(oldest.type().label());
     }
 
     /** Counts a refused request, and logs the first of each kind. */

@@ -142,7 +142,9 @@ public final class SnapshotDirectory {
         Path aside = logs.resolve("before-takeover");
         try {
             for (ZooKeeperFiles.Named log : ZooKeeperFiles.in(directory, logs).logs()) {
-                Files.move(log.file(), OwnerOnly.ensureDirectory(aside).resolve(log.file().getFileName()));
+                Files.move(
+                        log.file(),
+                        OwnerOnly.ensureDirectory(aside).resolve(log.file().getFileName()));
             }
             if (Files.exists(aside)) {
                 DurableFiles.syncDirectory(aside);

@@ -69,7 +69,8 @@ public final class ZooKeeperFilesRecord {
 
         static @Nullable Newest decode(String text) {
             Matcher fields = FORMAT.matcher(text);
-            return fields.matches() && (fields.group(1).equals("-1") || fields.group(3).contains(fields.group(1)))
+            return fields.matches()
+                            && (fields.group(1).equals("-1") || fields.group(3).contains(fields.group(1)))
                     ? new Newest(
                             zxid(fields.group(1)),
                             fields.group(2),
@@ -128,7 +129,8 @@ public final class ZooKeeperFilesRecord {
         if (now.snapshot == NONE) {
             return Optional.of(Change.NONE);
         }
-        boolean isOther = now.snapshot != before.snapshot || now.hasOtherContentThan(before) && !isOwn(now) && isWhole(now);
+        boolean isOther =
+                now.snapshot != before.snapshot || now.hasOtherContentThan(before) && !isOwn(now) && isWhole(now);
         // The same snapshot without its log or epoch: either a purge has left it, or it was put into an emptied
         // directory.
         boolean isAlone = now.log < before.log || now.epoch < before.epoch;

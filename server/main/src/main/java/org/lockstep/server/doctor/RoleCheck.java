@@ -79,7 +79,8 @@ final class RoleCheck {
         } catch (IOException | ConfigException e) {
             report.warn(
                     SUBJECT,
-                    "not checked, because the connection to port " + address.getPort() + " failed: " + Report.reason(e));
+                    "not checked, because the connection to port " + address.getPort() + " failed: "
+                            + Report.reason(e));
         }
         return true;
     }

@@ -169,7 +169,8 @@ class DamagedBlockTest {
 
     /** Returns what it has done. */
     private String damage(int id, Page page) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(directory(id).resolve(page.file).toFile(), "rw")) {
+        try (RandomAccessFile file =
+                new RandomAccessFile(directory(id).resolve(page.file).toFile(), "rw")) {
             byte[] block = new byte[(int) Math.min(PAGE_BYTES, file.length() - page.offset)];
             String kind = List.of("a flipped bit", "zeros", "garbage").get(random.nextInt(3));
             if (kind.equals("garbage")) {

@@ -215,7 +215,10 @@ class HotCopyTest {
                 int before = acknowledged.size();
                 original.await("more is written", () -> acknowledged.size() > before + 2000);
                 copies.add(servers("copy" + i, 1, separateLog));
-                copy(TOOLS.get(i % TOOLS.size()), original.dataDir(1), copies.getLast().dataDir(1));
+                copy(
+                        TOOLS.get(i % TOOLS.size()),
+                        original.dataDir(1),
+                        copies.getLast().dataDir(1));
             }
             endLoad();
         }
@@ -252,7 +255,9 @@ class HotCopyTest {
             restored.await("the log names the command", () -> restored.server(1) == null || log.has("recover"));
             System.out.println(log.containing("recover"));
             assertThrows(IOException.class, () -> new TestClient(restored.clientPort(1)).close());
-            IntStream.rangeClosed(1, 3).filter(id -> restored.server(id) != null).forEach(restored::stop);
+            IntStream.rangeClosed(1, 3)
+                    .filter(id -> restored.server(id) != null)
+                    .forEach(restored::stop);
             recoverAndCheck(restored, 3);
         }
     }

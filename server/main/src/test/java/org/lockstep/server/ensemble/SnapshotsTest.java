@@ -113,7 +113,9 @@ class SnapshotsTest {
             assertEquals(List.of(client.sessionId), last.sessions());
             assertTrue(last.paths().containsAll(List.of("/a", "/b", "/lock")), last::toString);
             assertEquals(List.of("acceptedEpoch", "currentEpoch", nameOf(older), nameOf(periodic)), names());
-            assertEquals(periodic.zxid() >>> 32, Long.parseLong(Files.readString(version2().resolve("currentEpoch"))));
+            assertEquals(
+                    periodic.zxid() >>> 32,
+                    Long.parseLong(Files.readString(version2().resolve("currentEpoch"))));
         }
         ensemble.start(1);
     }
@@ -269,7 +271,8 @@ class SnapshotsTest {
             ensemble.stop(3);
             writer.join();
             assertTrue(newest(3).isOfStop() && newest(3).zxid() >= acknowledged.get());
-            assertEquals(List.of(client.sessionId), Contents.of(newest(3).file()).sessions());
+            assertEquals(
+                    List.of(client.sessionId), Contents.of(newest(3).file()).sessions());
         }
     }
 }

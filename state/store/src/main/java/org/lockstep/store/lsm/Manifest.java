@@ -127,7 +127,8 @@ record Manifest(
     private static boolean isSound(byte[] bytes, int offset, int length) {
         int checked = length - Integer.BYTES;
         return checked >= Long.BYTES
-                && Checksums.of(bytes, offset, checked) == ByteBuffer.wrap(bytes).getInt(offset + checked);
+                && Checksums.of(bytes, offset, checked)
+                        == ByteBuffer.wrap(bytes).getInt(offset + checked);
     }
 
     private static Manifest decode(JuteReader in, Path directory) throws MalformedRecordException {

@@ -107,7 +107,8 @@ public final class Conversion {
                 throw e;
             }
             String need = "converting " + old.file() + " to the current format needs about " + old.megabytes() + " MB";
-            throw new DataDirectoryException(Kind.DISK_FULL, need + ": " + LmdbEnv.fullDisk(target.path(), e.getCause()), e);
+            throw new DataDirectoryException(
+                    Kind.DISK_FULL, need + ": " + LmdbEnv.fullDisk(target.path(), e.getCause()), e);
         }
     }
 

@@ -8,7 +8,6 @@ public final class PurgeTxnLog {
     private PurgeTxnLog() {}
 
     public static void main(String[] arguments) {
-        System.out.println(
-                "Nothing to clean up: the server deletes its old snapshots and log entries itself.");
+        System.out.println("Nothing to clean up: the server deletes its old snapshots and log entries itself.");
     }
 }
