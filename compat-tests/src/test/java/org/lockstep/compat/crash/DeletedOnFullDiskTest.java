@@ -114,7 +114,7 @@ class DeletedOnFullDiskTest {
         }
     }
 
-    /** A checkpoint that does not fit is tried again, so an I/O error must stop the server. It comes once it is armed. */
+    /** A checkpoint that does not fit is tried again, so an I/O error, once armed, must stop the server. */
     private static void start(SmallDiskServers all, Path directory, int count, int diskMegabytes, int reserveMegabytes)
             throws IOException {
         all.customize(options -> {

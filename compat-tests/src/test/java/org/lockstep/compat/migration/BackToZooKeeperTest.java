@@ -51,7 +51,7 @@ class BackToZooKeeperTest {
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final AtomicInteger names = new AtomicInteger();
 
-    /** Logs that are small beside the snapshot let a leader prefer its logs to a snapshot, as it does with a large tree. */
+    /** With logs that are small beside the snapshot, a leader prefers to send its logs, as with a large tree. */
     private void prepare(String version, int size, boolean separateLog) throws IOException {
         List<String> addresses = new ArrayList<>();
         while (size > 1 && addresses.size() < size) {

@@ -1,5 +1,7 @@
 package org.lockstep.log.order;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -133,7 +135,7 @@ final class LogRemains implements AutoCloseable {
             byte[] head = rows.valueOf(takesFirst ? heads.getFirst() : heads.getLast());
             SlotCodec.Header header = SlotCodec.header(ByteBuffer.wrap(head));
             if (header != null && join(position, header, takesFirst) != null) {
-                add(position, new Found(header.prevIndex(), () -> join(position, header, takesFirst)));
+                add(position, new Found(header.prevIndex(), () -> requireNonNull(join(position, header, takesFirst))));
             }
         }
     }

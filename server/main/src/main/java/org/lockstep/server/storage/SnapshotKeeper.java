@@ -171,7 +171,8 @@ public final class SnapshotKeeper implements BackupSource.SnapshotFiles, AutoClo
      * Writes the snapshot of an orderly stop, after the state has been closed.
      *
      * @param appliedZxid the last that the server has applied
-     * @param wasCurrent {@link BackupSource#isCurrent} before the stop. Otherwise a snapshot that is ahead may have the newer data
+     * @param wasCurrent {@link BackupSource#isCurrent} before the stop. Otherwise a snapshot that is ahead may have the
+     *     newer data
      */
     public synchronized void writeAtStop(long appliedZxid, boolean wasCurrent) {
         try (StateStore store = StateStore.open(data, new MetricRegistry());

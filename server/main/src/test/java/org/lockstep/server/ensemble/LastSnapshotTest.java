@@ -19,7 +19,7 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.zkfiles.OwnSnapshot;
 import org.lockstep.zkfiles.recovery.Recovery;
 
-/** ZooKeeper may elect a server whose peer stopped after it, so its snapshot needs the writes of that peer's clients. */
+/** ZooKeeper may elect a server whose peer stopped after it, so its snapshot needs that peer's last writes. */
 @Tag("slow")
 class LastSnapshotTest {
     private static final int ROUNDS = 2;
