@@ -337,6 +337,16 @@ class RunbookTest {
         shell(server).sees(first(), "log.mdb.* Stop any cleanup job");
     }
 
+    @Entry("The snapshot is behind")
+    void aFileIsInPlaceOfTheSnapshotDirectory() throws Exception {
+        ServerProcess server = embedded(options -> options.set("snapshotIntervalMillis", "20"));
+        Files.createFile(Files.createDirectories(server.dataDir()).resolve("version-2"));
+        server.start();
+        Await.until(server, () -> !server.mntr().get("zk_snapshot_overdue_seconds").equals("0"));
+
+        shell(server).sees(first(), "warn .*[Ss]napshot");
+    }
+
     @Entry("Writes are not fsynced")
     void forceSyncWasKeptFromZooKeeper() throws Exception {
         ServerProcess server =
