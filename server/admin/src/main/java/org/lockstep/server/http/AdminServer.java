@@ -59,14 +59,15 @@ public final class AdminServer {
                 boolean samePort = config.metricsEnabled() && https.port() != 0 && https.port() == config.metricsPort();
                 AdminTls tls = new AdminTls(config, AdminConfig::metricsTls, samePort, facts,
                         Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("lockstep-metrics-tls", true)));
-                open("metricsProvider.httpsPort", config.metricsAddress(), https.port(), config.idleTimeoutMillis(), tls, page);
+                open("metricsProvider.httpsPort", List.of(config.metricsAddress()), https.port(), config.idleTimeoutMillis(), tls, page);
                 unified = samePort;
             } catch (ConfigException e) {
                 LOG.warn("{}. Metrics are not served over HTTPS", e.getMessage());
             }
         }
         if (config.metricsEnabled() && !unified) {
-            open("metricsProvider.httpPort", config.metricsAddress(), config.metricsPort(), config.idleTimeoutMillis(), null, page);
+            open("metricsProvider.httpPort", List.of(config.metricsAddress()), config.metricsPort(), config.idleTimeoutMillis(),
+                    null, page);
         }
     }
 
@@ -130,16 +131,16 @@ public final class AdminServer {
             Function<Query, Answer> pages) {
         OptionalInt bound = OptionalInt.empty();
         for (String host : hosts) {
-            OptionalInt next = open(key, host, bound.orElse(port), idleTimeoutMillis, tls, pages);
+            OptionalInt next = open(key, host, hosts.size() == 1, bound.orElse(port), idleTimeoutMillis, tls, pages);
             bound = bound.isPresent() ? bound : next;
         }
         return bound;
     }
 
-    private OptionalInt open(String key, String host, int port, int idleTimeoutMillis, Consumer<Channel> tls,
+    private OptionalInt open(String key, String host, boolean isOnlyAddress, int port, int idleTimeoutMillis, Consumer<Channel> tls,
             Function<Query, Answer> pages) {
         try {
-            int bound = http.open(host, port, idleTimeoutMillis, tls, uri -> uri.matches(".*/rest(ore)?(\\?.*)?"), pages);
+            int bound = http.open(host, isOnlyAddress, port, idleTimeoutMillis, tls, uri -> uri.matches(".*/rest(ore)?(\\?.*)?"), pages);
             LOG.info("{}: listening on {}:{}", key, host, bound);
             return OptionalInt.of(bound);
         } catch (IOException e) {

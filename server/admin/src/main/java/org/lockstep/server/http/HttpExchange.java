@@ -44,6 +44,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final Function<Query, Answer> pages;
     private final Workers workers;
     private final OpenConnections connections;
+    private final boolean isOnlyAddress;
     private CompletableFuture<Void> turn = CompletableFuture.completedFuture(null);
     /** Requests that have come and are not answered. Used on the thread of the sockets. */
     private int underWay;
@@ -71,10 +72,11 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
     }
 
-    HttpExchange(Function<Query, Answer> pages, Workers workers, OpenConnections connections) {
+    HttpExchange(Function<Query, Answer> pages, Workers workers, OpenConnections connections, boolean isOnlyAddress) {
         this.pages = pages;
         this.workers = workers;
         this.connections = connections;
+        this.isOnlyAddress = isOnlyAddress;
     }
 
     /** Nothing more is read until this is answered, and the client has taken the answer; what has come with it takes its turn. */
@@ -168,7 +170,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     /** Null when it cannot be read. */
-    private static Query query(ChannelHandlerContext context, FullHttpRequest request) {
+    private Query query(ChannelHandlerContext context, FullHttpRequest request) {
         if (request.decoderResult().isFailure()) {
             return null;
         }
@@ -177,7 +179,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
             Map<String, String> parameters = new HashMap<>();
             uri.parameters().forEach((name, values) -> parameters.put(name, values.get(0)));
             return new Query(request.method().name(), uri.path(), parameters, request.headers().get(HttpHeaderNames.AUTHORIZATION),
-                    Origin.of(context.channel(), request.headers()), body(context, request));
+                    Origin.of(context.channel(), request.headers(), isOnlyAddress), body(context, request));
         } catch (IllegalArgumentException e) {
             return null;
         }

@@ -58,13 +58,14 @@ final class HttpPort {
     /**
      * Listens on one more address.
      *
+     * @param isOnlyAddress whether these pages are served on no other address
      * @param tls adds TLS to a new connection; null where plain text is spoken
      * @param takesLarge whether what is posted to a URI may be larger than memory
      * @param pages answers what is asked for there, on a thread that may wait
      * @return the port, also when any free one was asked for
      * @throws IOException when the address cannot be had
      */
-    int open(String host, int port, int idleTimeoutMillis, Consumer<Channel> tls,
+    int open(String host, boolean isOnlyAddress, int port, int idleTimeoutMillis, Consumer<Channel> tls,
             Predicate<String> takesLarge, Function<Query, Answer> pages) throws IOException {
         HttpExchange.Workers workers = new HttpExchange.Workers(answers, readiness, balancers, listings, lookups, downloads);
         ChannelFuture bound = new ServerBootstrap().group(sockets).channel(NioServerSocketChannel.class)
@@ -82,7 +83,7 @@ final class HttpPort {
                                 .addLast(new HttpServerCodec())
                                 .addLast(new Upload.Handler(takesLarge))
                                 .addLast(new HttpObjectAggregator(REQUEST_BYTES_MAX))
-                                .addLast(new HttpExchange(pages, workers, connections));
+                                .addLast(new HttpExchange(pages, workers, connections, isOnlyAddress));
                     }
                 }).bind(new InetSocketAddress(host, port)).awaitUninterruptibly();
         if (!bound.isSuccess()) {

@@ -24,12 +24,12 @@ record Origin(InetAddress address, boolean isOwnHost, boolean isEncrypted, boole
      * forwarder of a rootless container, connect from the host's address, or from one such as 127.0.0.6. So the host's
      * address counts only on a port that listens on nothing else, where a local caller has no choice.
      */
-    static Origin of(Channel channel, HttpHeaders headers) {
+    static Origin of(Channel channel, HttpHeaders headers, boolean isOnlyAddress) {
         InetAddress from = ((InetSocketAddress) channel.remoteAddress()).getAddress();
         InetAddress bound = ((InetSocketAddress) channel.parent().localAddress()).getAddress();
         boolean isForwarded = headers.contains("Forwarded") || headers.contains("X-Forwarded-For");
-        boolean isOwnHost = !isForwarded
-                && (from.equals(NetUtil.LOCALHOST4) || from.equals(NetUtil.LOCALHOST6) || from.equals(bound));
+        boolean isLoopback = from.equals(NetUtil.LOCALHOST4) || from.equals(NetUtil.LOCALHOST6);
+        boolean isOwnHost = !isForwarded && (isLoopback || isOnlyAddress && from.equals(bound));
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         String hostName = headers.get("Host", "").replaceFirst(":\\d*$", "");
         return new Origin(from, isOwnHost, tls != null, tls != null && hasCertificate(tls), hostName);

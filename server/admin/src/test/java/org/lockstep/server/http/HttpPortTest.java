@@ -30,7 +30,7 @@ class HttpPortTest {
     private int port;
 
     private void open(Function<Query, Answer> pages) throws IOException {
-        port = new HttpPort().open("127.0.0.1", 0, IDLE_MILLIS, null, uri -> false, pages);
+        port = new HttpPort().open("127.0.0.1", true, 0, IDLE_MILLIS, null, uri -> false, pages);
     }
 
     @AfterEach

@@ -113,6 +113,18 @@ class OtherHostsTest {
     }
 
     @Test
+    void theClientPortsAddressIsAStrangersTooBecauseLoopbackIsOpen() throws Exception {
+        InetAddress host = InetAddress.getByName("127.0.0.3");
+        ensemble.with("clientPortAddress", host.getHostAddress()).start(1);
+        openAdminPort();
+
+        for (String path : PROTECTED) {
+            assertTrue(get(new Socket(host, port, host, 0), path, MADE_UP).contains(" 426 "), path);
+        }
+        assertEquals(200, status(OWN_HOST, "/page/znode?path=/"));
+    }
+
+    @Test
     void aPortOnOneAddressAdmitsCallersFromThatAddress() throws Exception {
         InetAddress host = InetAddress.getByName("127.0.0.3");
         ensemble.with("admin.serverAddress", host.getHostAddress()).start(1);
