@@ -55,6 +55,10 @@ final class RestoreScripts {
         run.kill(2);
         run.awaitView(1, 3);
         forgetHistory(run, 3);
+        run.kill(1);
+        run.start(2);
+        run.await("cause without a restore", () -> run.node(3).cause().contains("has missed 64 restarts"));
+        run.kill(2);
         run.kill(3);
         copies.restore(run);
         run.start(3);

@@ -213,7 +213,8 @@ public final class DataDirectory implements DataFiles, AutoCloseable {
     /** As {@link #replaceDisk}, for sound data of a history that the ensemble has left. */
     public void replaceHistory(StorageOptions options) {
         LOG.error("The data of this server is from another history than the ensemble's, because other disks were restored from older "
-                + "copies. It was moved to {}, and this server rejoins with an empty data directory. That folder may have writes that "
+                + "copies, or because it has missed too many restarts to tell. It was moved to {}, "
+                + "and this server rejoins with an empty data directory. After a restore, that folder may have writes that "
                 + "the ensemble lacks. To go back to them, stop all servers, put its lockstep-3 in place of the new one (in dataLogDir "
                 + "too), and run zkServer.sh recover here. Otherwise delete it (docs/tasks/restore-disks.md)",
                 moveAside(options, SetAside.OTHER_HISTORY));

@@ -123,7 +123,8 @@ public final class Histories {
             context.peers.disregard(peer);
             context.out.warn("ignores server " + peer.serverId + ", whose data is from another history (its view is "
                     + claim.viewId + ", and this server's is " + ownId + "). Some disks were restored from older"
-                    + " copies (docs/tasks/restore-disks.md)");
+                    + " copies, or one of the two has missed " + Lineage.HISTORIES_MAX + " restarts"
+                    + " (docs/tasks/restore-disks.md)");
         }
         claim.conflicts = conflicts;
     }

@@ -43,7 +43,7 @@ final class RestartChoice {
             if (context.histories.isFarAhead(voter.serverId(), previous.viewId())) {
                 return new Wait("server " + voter.serverId() + " is too far ahead to tell whether this data fits its"
                         + " own. To give up its writes, stop it until the others serve. To keep them, " + RECOVER
-                        + "server " + voter.serverId() + MANUAL);
+                        + "server " + voter.serverId() + MANUAL + ". Stop that server last");
             }
         }
         // Logs that look whole may have lost their ends, or be old copies. Only a missing disk can show that, and it

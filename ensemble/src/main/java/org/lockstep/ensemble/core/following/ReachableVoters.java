@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.lockstep.ensemble.core.Lineage;
 import org.lockstep.ensemble.core.MemberId;
 import org.lockstep.ensemble.core.ViewRecord;
 import org.lockstep.ensemble.core.Voter;
@@ -67,7 +68,8 @@ public final class ReachableVoters {
         }
         if (!withOtherHistory.isEmpty()) {
             problems.add("the data of " + servers(withOtherHistory)
-                    + " is from another history, because disks were restored");
+                    + " is from another history, because disks were restored or a server has missed "
+                    + Lineage.HISTORIES_MAX + " restarts");
         }
         String missing = String.join(", and ", problems);
         if (areMajority()) {
