@@ -78,6 +78,15 @@ public final class ZooKeeperData implements AutoCloseable {
         return own != null && own.zxid() == newestFile(dataDir, dataLogDir);
     }
 
+    /** Whether the epochs are as {@code lockstep restore} writes them. */
+    public static boolean wasRestored(Path dataDir) {
+        return wasRestored(ZooKeeperFiles.in(dataDir, dataDir));
+    }
+
+    private static boolean wasRestored(ZooKeeperFiles files) {
+        return files.epoch() - files.currentEpoch() >= RESTORE_EPOCHS;
+    }
+
     /**
      * Reads everything that is there into temporary files in {@code java.io.tmpdir}, which last until {@link #close}.
      *
@@ -258,8 +267,7 @@ public final class ZooKeeperData implements AutoCloseable {
      */
     public boolean isBackup() {
         boolean hasItsEpoch = files.currentEpoch() > 0 && files.currentEpoch() >= lastZxid >>> Integer.SIZE;
-        boolean wasRestored = files.epoch() - files.currentEpoch() >= RESTORE_EPOCHS;
-        return ownSnapshot() != null || lastZxid != 0 && !logsReachSnapshot && (wasRestored || !hasItsEpoch);
+        return ownSnapshot() != null || lastZxid != 0 && !logsReachSnapshot && (wasRestored(files) || !hasItsEpoch);
     }
 
     public long nodeCount() {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.lockstep.directory.DataDirectory;
+import org.lockstep.directory.DirectoryOwner;
 import org.lockstep.directory.Founding;
 import org.lockstep.directory.MissingVolume;
 import org.lockstep.ensemble.core.MemberId;
@@ -112,8 +113,14 @@ public final class ZooKeeperTakeover {
         }
     }
 
-    /** A reconfig may have added voters that zoo.cfg does not list, and those would have more than a snapshot. */
+    /**
+     * A reconfig may have added voters that zoo.cfg does not list, and those would have more than a snapshot. A restore begins a new
+     * ensemble, which has none.
+     */
     private boolean mayHaveUnlistedVoters() {
+        if (ZooKeeperData.wasRestored(dataDir)) {
+            return false;
+        }
         EnsembleConfig ensemble = config.ensemble();
         try {
             Members known = ensemble.membersFile() == null ? null : ensemble.membersFile().read();
@@ -126,6 +133,9 @@ public final class ZooKeeperTakeover {
     private void join(UUID disk) throws IOException {
         setDataAside();
         DataDirectory.found(dataDir, dataLogDir, StorageOptions.DEFAULT, Founding.joining(disk));
+        if (config.ensemble().isAlone()) { // or it would found an empty ensemble after bootstrap.wait
+            new DirectoryOwner(dataDir).setJoined(true);
+        }
         LOG.info("This server starts with an empty data directory and copies the data from the other servers");
     }
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.lockstep.backup.Restore;
 import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.server.StartException;
 import org.lockstep.server.config.ServerConfig;
@@ -25,6 +26,7 @@ import org.lockstep.server.serving.TestClient;
 import org.lockstep.server.storage.ServerRecovery;
 import org.lockstep.wire.OpCode;
 import org.lockstep.zkfiles.OwnSnapshot;
+import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.recovery.Recovery;
 
 /** Servers that have lost lockstep-3, or have got an older one, beside their own snapshots. */
@@ -160,6 +162,43 @@ class OnlySnapshotsTest {
         ensemble.create(2, "/new");
         ensemble.listing(1, 1).start(1);
         assertTrue(ensemble.has(1, "/new"));
+    }
+
+    /** As with one replica of the chart. A sole voter writes no zoo.cfg.members. */
+    private void loseDataOfSoleVoter() throws Exception {
+        ensemble = new EmbeddedEnsemble(temp, "durable", 1).with("standaloneEnabled", "false");
+        ensemble.with("bootstrap.wait", "100").start(1);
+        ensemble.create(1, "/old");
+        stopAndLoseData(1);
+    }
+
+    @Test
+    void aSoleVoterThatMayHaveGrownFoundsNoEmptyTreeBesideItsSnapshot() throws Exception {
+        loseDataOfSoleVoter();
+        ensemble.start(1);
+        ensemble.await(
+                "it has decided",
+                () -> log.has("has been without a view for")
+                        || log.containing("View 1 begins").size() > 1);
+        assertThrows(IOException.class, () -> new TestClient(ensemble.clientPort(1)).close());
+        ensemble.stop(1);
+
+        recoverFrom(1);
+        ensemble.start(1);
+        assertTrue(ensemble.has(1, "/old"));
+    }
+
+    @Test
+    void aSoleVoterServesARestoredSnapshot() throws Exception {
+        loseDataOfSoleVoter();
+        Path snapshot = OwnSnapshot.newestIn(ensemble.dataDir(1)).file();
+        Path archived = Files.copy(snapshot, temp.resolve(snapshot.getFileName()));
+        ensemble.wipe(1);
+        new Restore(archived, Restore.Point.LATEST, Progress.silent(), _ -> {}).toDirectory(ensemble.dataDir(1));
+
+        ensemble.start(1);
+        assertFalse(log.has("starts with an empty data directory"));
+        assertTrue(ensemble.has(1, "/old"));
     }
 
     @Test
