@@ -33,8 +33,11 @@ import org.lockstep.files.GuardedFiles;
 public final class ZooKeeperFilesRecord {
     public static final String FILE = "ZOOKEEPER-FILES";
     private static final String HEADER = "newest files in version-2, format 1\n";
-    private static final Pattern FORMAT = Pattern.compile(
-            HEADER + "snapshot (-1|[0-9a-f]{1,16}) (\\S+) (.+)\nlog (-1|[0-9a-f]{1,16})\nepoch ([0-9]{1,10})\n");
+    /** Earlier releases take it for a part of the name, and then only skip the comparison of the content. */
+    private static final String PERIODIC = " periodic";
+
+    private static final Pattern FORMAT = Pattern.compile(HEADER + "snapshot (-1|[0-9a-f]{1,16}) (\\S+) (.+?)("
+            + PERIODIC + ")?\nlog (-1|[0-9a-f]{1,16})\nepoch ([0-9]{1,10})\n");
     private static final long NONE = -1;
     private static final String UNKNOWN = "-";
     private static final int HEXADECIMAL = 16;
@@ -60,11 +63,16 @@ public final class ZooKeeperFilesRecord {
         REPLACED
     }
 
-    /** The newest snapshot and log, by the zxids in their names. */
-    private record Newest(long snapshot, String fingerprint, String snapshotName, long log, long epoch) {
+    /**
+     * The newest snapshot and log, by the zxids in their names.
+     *
+     * @param isPeriodic whether a running Lockstep server wrote the snapshot, and so left out sessions and ephemerals
+     */
+    private record Newest(
+            long snapshot, String fingerprint, String snapshotName, boolean isPeriodic, long log, long epoch) {
         String encode() {
-            return HEADER + "snapshot " + hex(snapshot) + " " + fingerprint + " " + snapshotName + "\nlog " + hex(log)
-                    + "\nepoch " + epoch + "\n";
+            return HEADER + "snapshot " + hex(snapshot) + " " + fingerprint + " " + snapshotName
+                    + (isPeriodic ? PERIODIC : "") + "\nlog " + hex(log) + "\nepoch " + epoch + "\n";
         }
 
         static @Nullable Newest decode(String text) {
@@ -75,8 +83,9 @@ public final class ZooKeeperFilesRecord {
                             zxid(fields.group(1)),
                             fields.group(2),
                             fields.group(3),
-                            zxid(fields.group(4)),
-                            Long.parseLong(fields.group(5)))
+                            fields.group(4) != null,
+                            zxid(fields.group(5)),
+                            Long.parseLong(fields.group(6)))
                     : null;
         }
 
@@ -137,19 +146,28 @@ public final class ZooKeeperFilesRecord {
         return Optional.of(isOther || isAlone && arrivedAfter(now, file) ? Change.REPLACED : Change.NONE);
     }
 
-    /** The zxid of the recorded snapshot, if the files look as if ZooKeeper has started from it. */
+    /**
+     * The zxid of the recorded snapshot, if the files look as if ZooKeeper has started from it. A periodic one does not
+     * count, because it lacks the locks, and any writes that only the log has.
+     */
     public OptionalLong startedFrom() throws IOException {
         Newest before = read();
         Newest now = look();
-        if (before == null || before.snapshot == NONE || now.snapshot < before.snapshot) {
+        if (before == null || before.snapshot == NONE || before.isPeriodic || now.snapshot < before.snapshot) {
             return OptionalLong.empty();
         }
         // Without transactions, an ensemble raises the epoch, and a standalone server writes the same snapshot again.
         long own = isOwn(now) ? now.snapshot : before.snapshot;
         boolean hasRun = now.log > Math.max(before.log, own)
-                || own == before.snapshot && now.epoch > before.epoch
+                || own == before.snapshot && bothEpochsExceed(Math.max(before.epoch, own >>> Integer.SIZE))
                 || now.snapshot == before.snapshot && !isOwn(now) && change().orElseThrow() != Change.NONE;
         return hasRun ? OptionalLong.of(before.snapshot) : OptionalLong.empty();
+    }
+
+    /** The files have no checksum, so one alone may have been raised by damage. */
+    private boolean bothEpochsExceed(long epoch) {
+        return ZooKeeperFiles.epoch(snapshotDir.resolve("acceptedEpoch")) > epoch
+                && ZooKeeperFiles.epoch(snapshotDir.resolve("currentEpoch")) > epoch;
     }
 
     /** As {@link #change}, for a running server: it replaces a snapshot that was only taken away. */
@@ -230,9 +248,10 @@ public final class ZooKeeperFilesRecord {
                         snapshot.zxid(),
                         fingerprint(snapshot.file()),
                         String.valueOf(snapshot.file().getFileName()),
+                        OwnSnapshot.of(snapshot.file(), snapshot.zxid()) instanceof OwnSnapshot own && !own.isOfStop(),
                         log,
                         files.epoch()))
-                .orElse(new Newest(NONE, UNKNOWN, UNKNOWN, log, files.epoch()));
+                .orElse(new Newest(NONE, UNKNOWN, UNKNOWN, false, log, files.epoch()));
     }
 
     private static String fingerprint(Path snapshot) {

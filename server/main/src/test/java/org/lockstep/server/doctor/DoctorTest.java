@@ -77,6 +77,9 @@ class DoctorTest {
         Path exported = Exporter.write(data, data, data, Progress.silent()).file();
         examine();
         assertTrue(healthy);
+        Path later = Files.createFile(data.resolve("version-2/snapshot.900000000"));
+        assertSays(examine(), "FAIL +version-2 .* run lockstep restore .*");
+        Files.delete(later);
         Files.move(exported, exported.resolveSibling("snapshot.1"));
         assertSays(examine(), "FAIL +version-2 .* run lockstep restore .*");
     }

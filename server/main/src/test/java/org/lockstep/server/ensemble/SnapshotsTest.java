@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.lockstep.directory.DirectoryReplacement;
 import org.lockstep.server.StartException;
 import org.lockstep.server.admin.LateSnapshot;
@@ -28,6 +31,7 @@ import org.lockstep.wire.OpCode;
 import org.lockstep.zkfiles.OwnSnapshot;
 import org.lockstep.zkfiles.SnapshotFile;
 import org.lockstep.zkfiles.TreeNode;
+import org.lockstep.zkfiles.ZooKeeperFilesRecord;
 
 /** The snapshots that a server keeps in {@code version-2}. */
 @Tag("slow")
@@ -232,6 +236,41 @@ class SnapshotsTest {
             ensemble.restart(1);
             assertEquals(zxid, newest(1).zxid());
             assertEquals(Long.toString(zxid >>> 32), Files.readString(version2().resolve("currentEpoch")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"acceptedEpoch", "currentEpoch"})
+    void anEpochThatDamageHasRaisedFreesNoLock(String name) throws Exception {
+        startAlone("300000");
+        try (TestClient holder = ensemble.client(1)) {
+            holder.call(OpCode.CREATE, TestClient.createBody("/lock", "", EPHEMERAL));
+            ensemble.stop(1);
+            Path file = version2().resolve(name);
+            Files.writeString(file, Long.toString(Long.parseLong(Files.readString(file)) + 4));
+            ensemble.start(1);
+            assertTrue(ensemble.has(1, "/lock"));
+        }
+    }
+
+    /** The files are those of a restart, which writes no snapshot. The periodic one has the same zxid, but no lock. */
+    @Test
+    void aZooKeeperThatRanOnAPeriodicSnapshotIsNotTakenOver() throws Exception {
+        startAlone("20");
+        try (TestClient holder = ensemble.client(1)) {
+            holder.call(OpCode.CREATE, TestClient.createBody("/lock", "", EPHEMERAL));
+            OwnSnapshot periodic = awaitCurrent();
+            Path saved = Files.copy(periodic.file(), temp.resolve("saved"));
+            ensemble.stop(1);
+            Files.move(saved, periodic.file(), StandardCopyOption.REPLACE_EXISTING);
+            new ZooKeeperFilesRecord(ensemble.dataDir(1), ensemble.dataDir(1)).update();
+
+            Files.createFile(version2().resolve("log." + Long.toHexString(periodic.zxid() + 1)));
+            StartException why = assertThrows(StartException.class, () -> ensemble.start(1));
+            assertTrue(why.getMessage().startsWith("ZooKeeper has run in"), why.getMessage());
+            Files.move(version2(), temp.resolve("away"));
+            ensemble.start(1);
+            assertTrue(ensemble.has(1, "/lock"));
         }
     }
 
