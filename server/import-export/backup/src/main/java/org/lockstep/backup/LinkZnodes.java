@@ -183,7 +183,13 @@ final class LinkZnodes implements Znodes {
         try {
             link.send(OpCode.MIGRATE, request);
             int error = link.receive().error();
-            return error != ErrorCode.UNIMPLEMENTED && error != ErrorCode.NO_AUTH;
+            if (error == ErrorCode.UNIMPLEMENTED || error == ErrorCode.NO_AUTH) {
+                return false;
+            }
+            if (error != ErrorCode.OK) {
+                throw failed(error, "/");
+            }
+            return true;
         } catch (IOException e) {
             throw new FailedException("no response: " + e.getMessage(), e);
         }
