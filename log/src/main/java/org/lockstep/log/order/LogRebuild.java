@@ -160,9 +160,12 @@ public final class LogRebuild {
                 kept.add(at);
             }
         }
+        if (next == null) { // no later slot shows that the last ones are missing
+            return remains.unreadable.subSet(Position.beginOf(viewId), Position.beginOf(viewId + 1)).stream()
+                    .allMatch(this::reaches);
+        }
         // Only a view's only sender uses every index.
-        return next == null
-                || next.trim().ranks() != 1
+        return next.trim().ranks() != 1
                 || reaches(new Position(viewId, next.trim().lastIndex(0), 0));
     }
 

@@ -17,7 +17,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,9 @@ final class LogRemains implements AutoCloseable {
 
     /** Those after the state's position. */
     final NavigableMap<Position, Found> slots = new TreeMap<>();
+
+    /** The slots that have an intact {@link SlotReference}, but a damaged or missing segment. */
+    final NavigableSet<Position> unreadable = new TreeSet<>();
 
     final NavigableMap<Long, ViewRecord> views = new TreeMap<>();
 
@@ -156,6 +161,7 @@ final class LogRemains implements AutoCloseable {
                     ? slot
                     : null;
         } catch (LogDamagedException e) {
+            unreadable.add(position);
             return null;
         }
     }

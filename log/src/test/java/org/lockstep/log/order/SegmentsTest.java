@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -238,6 +239,19 @@ class SegmentsTest implements TailMedium {
         flipByte(segments().get(0));
         restart();
         assertTrue(log.recovered().damaged());
+    }
+
+    @Test
+    void aRebuildNoticesThatTheLastSlotIsLost() throws Exception {
+        start();
+        append(2, LARGE); // the first one only makes the log open a segment
+        log.foldAll();
+        log.close();
+        flipByte(segments().get(0));
+        assertFalse(LogRebuild.repair(directory, at(1, 0), Set.of()));
+        assertTrue(LogRebuild.repair(directory, at(1, 1), Set.of()), "the checkpoint has that slot");
+        openLog();
+        assertFalse(log.recovered().damaged());
     }
 
     @ParameterizedTest
