@@ -121,6 +121,7 @@ class DamagedBlockTest {
     private void fill(int size, int smallWrites, int largeWrites) throws Exception {
         ensemble = new EmbeddedEnsemble(temp, "durable", size)
                 .with("checkpointMillis", "3600000")
+                .with("snapshotIntervalMillis", "0") // a snapshot would force a checkpoint while an image is read
                 .with("diskReserveBytes", "8m");
         if (size == 1) {
             ensemble.listing(1);
@@ -290,6 +291,30 @@ class DamagedBlockTest {
             check(image, names, ROUNDS);
         }
         System.out.println(outcomes);
+    }
+
+    @Test
+    void theWritesOfASessionOutliveTheRecordsThatOpenedAndReconnectedIt() throws Exception {
+        fill(1, 0, 0);
+        try (TestClient first = ensemble.client(1)) {
+            assertEquals(0, first.create("/z100", "</z100>").err());
+            try (TestClient second = new TestClient(ensemble.clientPort(1), first.sessionId, first.password, 0)) {
+                assertEquals(0, second.create("/z101", "</z101>").err());
+            }
+        }
+        Image image = imageOf(1);
+        ensemble.stop(1);
+        restore(1, image);
+        for (String path : List.of("/z100", "/z101")) {
+            written.put(path, "<" + path + ">");
+            for (Page page : image.pagesByZnode.get(path)) {
+                damage(1, new Page(page.file, page.offset - PAGE_BYTES));
+            }
+        }
+        String problems = recover().problems().toString();
+        assertTrue(problems.contains(" is lost"), problems);
+        ensemble.start(1);
+        assertEquals(Set.of(), missing(1));
     }
 
     @Test

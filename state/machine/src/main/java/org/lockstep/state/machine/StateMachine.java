@@ -599,6 +599,11 @@ public final class StateMachine {
         });
     }
 
+    /** For an offline replay that has skipped log entries: makes this session exist, with this attach counter. */
+    public void presumeSession(long sessionId, int attach) {
+        ordered.sessionWrites.presume(sessionId, attach);
+    }
+
     /** See {@link #condemnSessions}. */
     public boolean isCondemned(long sessionId) {
         return highestVisibleZxid(sessionId) == 0;

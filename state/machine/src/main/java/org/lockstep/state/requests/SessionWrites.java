@@ -24,6 +24,7 @@ public final class SessionWrites {
     private static final int HEARD_BYTES = Long.BYTES + Integer.BYTES;
     private static final int SILENCE_BYTES = HEARD_BYTES + Integer.BYTES;
     private static final int POSITION_BYTES = 2 * Long.BYTES;
+    private static final int PRESUMED_TIMEOUT_MILLIS = 30_000;
     private static final SessionListener NOBODY = sessionId -> { };
 
     private final Tree tree;
@@ -99,6 +100,14 @@ public final class SessionWrites {
         store.sessionChanged(session);
         out.writeInt(session.attach);
         return ErrorCode.OK;
+    }
+
+    /** See {@code StateMachine.presumeSession}. */
+    public void presume(long sessionId, int attach) {
+        create(sessionId, PRESUMED_TIMEOUT_MILLIS, SessionOwner.NOBODY, null, 0); // leaves an existing one alone
+        Session session = store.sessions.get(sessionId);
+        session.attach = attach;
+        store.sessionChanged(session);
     }
 
     /** May come to {@link Turn#UNFINISHED}: then {@link #goOnClosing} is to follow. */

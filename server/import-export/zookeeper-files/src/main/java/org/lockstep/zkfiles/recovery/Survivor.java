@@ -290,6 +290,8 @@ public final class Survivor implements AutoCloseable {
     private final class Replayer implements LogWalk.Visitor {
         private final OfflineReplay replay;
         private final DataFiles copy;
+        private final LostSessions sessions = new LostSessions(state);
+        private final @Nullable Position firstLoss = losses.isEmpty() ? null : losses.firstKey();
 
         Replayer(OfflineReplay replay, DataFiles copy) {
             this.replay = replay;
@@ -311,6 +313,9 @@ public final class Survivor implements AutoCloseable {
         @Override
         public void slot(Slot slot) {
             noteLossesBefore(slot.position());
+            if (firstLoss != null) {
+                sessions.prepare(slot, firstLoss.compareTo(slot.position()) < 0);
+            }
             try {
                 replay.apply(slot);
             } catch (OutOfMemoryError | StackOverflowError | IllegalStateException e) {
