@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.lockstep.ensemble.core.Position;
 import org.lockstep.ensemble.core.member.EnsembleMember;
-import org.lockstep.replica.catchup.CatchUpProgress;
 import org.lockstep.replica.catchup.FollowedCopy;
+import org.lockstep.replica.view.CatchUpProgress;
 import org.lockstep.replica.view.FreshReads;
 import org.lockstep.replica.view.RunningCore;
 

@@ -1,9 +1,10 @@
-package org.lockstep.replica.catchup;
+package org.lockstep.replica.view;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 import org.lockstep.ensemble.core.Role;
+import org.lockstep.replica.catchup.CatchUpReports;
 
 class CatchUpProgressTest {
     private static final Role COPYING = new Role.CatchingUp(true);

@@ -1,8 +1,8 @@
-package org.lockstep.replica.catchup;
+package org.lockstep.replica.view;
 
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.ensemble.core.Role;
-import org.lockstep.replica.view.RoleReport;
+import org.lockstep.replica.catchup.CatchUpReports;
 
 /**
  * Knows whether a server that is catching up gets anywhere. A copy of the state counts only where it gets further than
