@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -207,6 +208,10 @@ public final class SnapshotKeeper implements BackupSource.SnapshotFiles, AutoClo
         try (Survivor all = Survivor.replay(
                         data.asStopped(), OwnerOnly.ensureDirectory(scratch), ServerRecovery.settings(config));
                 StoredTree tree = new StoredTree(all.snapshot())) {
+            List<String> problems = all.findings().problems();
+            if (!problems.isEmpty()) {
+                throw new IOException(problems.getFirst()); // export asks before it replays a damaged log
+            }
             write(tree, true);
         } finally {
             DirectoryReplacement.deleteTree(scratch);
