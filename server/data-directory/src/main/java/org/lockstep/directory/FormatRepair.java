@@ -25,8 +25,12 @@ final class FormatRepair {
 
     /** Both directories must be locked. What it cannot repair is left to the checks of an opening. */
     static void run(Path stateDirectory, Path logDirectory) {
+        Path manifest = stateDirectory.resolve(DataFiles.MANIFEST_FILE);
+        if (Files.notExists(manifest)) {
+            return; // a new directory, or one of an old format
+        }
         try {
-            String diskId = TableFiles.diskIdIn(stateDirectory.resolve(DataFiles.MANIFEST_FILE));
+            String diskId = TableFiles.diskIdIn(manifest);
             repair(stateDirectory, diskId);
             repair(logDirectory, diskId);
         } catch (IOException | DataDirectoryException e) {
