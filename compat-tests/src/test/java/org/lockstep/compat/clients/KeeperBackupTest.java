@@ -33,10 +33,10 @@ import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
 import org.lockstep.wire.door.FreePorts;
-import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.SnapshotFile;
 import org.lockstep.zkfiles.TreeNode;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.recovery.Exporter;
 
 /** The tools that replay a log without a server, on a log with ClickHouse Keeper's requests. */
 @Tag("slow")

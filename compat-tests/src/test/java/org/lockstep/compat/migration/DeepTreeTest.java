@@ -28,9 +28,9 @@ import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
 import org.lockstep.wire.door.FreePorts;
-import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.recovery.Exporter;
 
 /**
  * CVE-2026-115448: nothing that walks the tree recurses. The size of the paths grows with the square of the depth, so

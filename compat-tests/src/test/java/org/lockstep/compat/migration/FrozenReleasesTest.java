@@ -43,8 +43,8 @@ import org.lockstep.fsync.FsyncPolicy;
 import org.lockstep.state.StateOptions;
 import org.lockstep.state.machine.StateMachine;
 import org.lockstep.store.common.StateSnapshot;
-import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.recovery.Exporter;
 import org.lockstep.zkfiles.recovery.Recovery;
 import org.lockstep.zkfiles.recovery.Survivor;
 

@@ -20,8 +20,8 @@ import org.lockstep.compat.servers.ApacheProcess;
 import org.lockstep.compat.servers.LockstepProcess;
 import org.lockstep.compat.servers.ServerOptions;
 import org.lockstep.compat.servers.ServerProcess;
-import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.recovery.Exporter;
 
 /** Lockstep is started where ZooKeeper ran, on its port and its data, while the clients wait for their server to come back. */
 @Tag("slow")

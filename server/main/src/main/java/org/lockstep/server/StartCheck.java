@@ -15,9 +15,9 @@ import org.lockstep.node.StartRefusedException;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.EnsembleConfig;
 import org.lockstep.server.config.ServerConfig;
-import org.lockstep.server.doctor.RunningServer;
 import org.lockstep.server.handover.HandoverException;
 import org.lockstep.server.natives.NativeLibraries;
+import org.lockstep.server.process.RunningServer;
 import org.lockstep.server.storage.OwnerFiles;
 
 /**

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
-import org.lockstep.server.doctor.RunningServer;
+import org.lockstep.server.process.RunningServer;
 
 /** The ensemble in the default directory of zkEnsemble.sh. Commands use it while it runs, unless there is a zoo.cfg. */
 @NullMarked

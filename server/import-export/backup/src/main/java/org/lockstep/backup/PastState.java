@@ -29,12 +29,12 @@ import org.lockstep.store.StateStore;
 import org.lockstep.store.common.ReceivedState;
 import org.lockstep.store.common.StateTransferException;
 import org.lockstep.wire.MalformedRecordException;
-import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.StoredTree;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.io.WatchedInput;
+import org.lockstep.zkfiles.recovery.Exporter;
 
 /**
  * What the state was at a moment that {@link ContinuousBackup} has kept. The order is applied to the kept state as a server does it when

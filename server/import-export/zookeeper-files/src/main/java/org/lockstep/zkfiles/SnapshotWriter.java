@@ -43,7 +43,7 @@ public final class SnapshotWriter {
     }
 
     /** @param progress advances by one for each znode */
-    SnapshotWriter(WholeTree tree, Progress progress) {
+    public SnapshotWriter(WholeTree tree, Progress progress) {
         this.tree = tree;
         sessions = tree.sessions();
         long[] bytes = {START_BYTES + (long) sessions.size() * (Long.BYTES + Integer.BYTES) + END_BYTES};
@@ -59,7 +59,7 @@ public final class SnapshotWriter {
     }
 
     /** How often {@link #write} reads the tree. */
-    int passes() {
+    public int passes() {
         return surveyed.isComplete() ? 1 : 2;
     }
 

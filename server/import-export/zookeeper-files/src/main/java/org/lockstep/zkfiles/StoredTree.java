@@ -34,7 +34,7 @@ public final class StoredTree implements WholeTree, AutoCloseable {
         return lastZxid;
     }
 
-    boolean hasTtlNodes() {
+    public boolean hasTtlNodes() {
         return StateTables.hasTtlNodes(state);
     }
 

@@ -25,10 +25,10 @@ public record ZooKeeperFiles(Path dataDir, List<Named> snapshots, List<Named> lo
     private static final int HEXADECIMAL = 16;
 
     /** A file and the zxid in its name. */
-    record Named(Path file, long zxid) {}
+    public record Named(Path file, long zxid) {}
 
     /** Looks into {@code dataDir} and {@code dataLogDir}, which may be the same, or the {@code version-2} in them. */
-    static ZooKeeperFiles in(Path dataDir, Path dataLogDir) {
+    public static ZooKeeperFiles in(Path dataDir, Path dataLogDir) {
         try {
             Path data = versionTwo(dataDir);
             List<Named> snapshots = list(data, "snapshot");

@@ -35,6 +35,7 @@ import org.lockstep.wire.Acl;
 import org.lockstep.wire.Id;
 import org.lockstep.wire.Perms;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.recovery.Exporter;
 
 /** A tree goes from a snapshot into a data directory and back, and stays what it is. */
 class RoundTripTest {

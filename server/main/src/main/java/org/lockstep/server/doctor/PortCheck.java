@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import org.lockstep.server.config.AdminConfig;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.process.RunningServer;
 import org.lockstep.wire.WordClient;
 
 /** Whether the server's own ports are free, or taken by itself. */

@@ -12,6 +12,7 @@ import org.lockstep.server.admin.MissingFiles;
 import org.lockstep.server.admin.RoleText;
 import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.process.RunningServer;
 import org.lockstep.server.tls.ServerStores;
 import org.lockstep.server.tls.ToolTls;
 import org.lockstep.wire.Dialer;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.lockstep.directory.DataDirectory;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.process.RunningServer;
 import org.lockstep.server.takeover.LeftoverZooKeeperFiles;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.ZooKeeperDataException;

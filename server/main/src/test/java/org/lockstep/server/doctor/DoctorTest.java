@@ -30,10 +30,11 @@ import org.lockstep.server.LockstepServer;
 import org.lockstep.server.config.ConfigFiles;
 import org.lockstep.server.config.MembersFile;
 import org.lockstep.server.config.ServerConfig;
+import org.lockstep.server.process.RunningServer;
 import org.lockstep.server.serving.TestServer;
 import org.lockstep.wire.door.FreePorts;
-import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.recovery.Exporter;
 
 class DoctorTest {
     @TempDir

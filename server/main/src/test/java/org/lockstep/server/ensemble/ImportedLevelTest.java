@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lockstep.ensemble.core.SharedSettings;
 import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.server.LockstepServer;
-import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.recovery.Exporter;
 
 /**
  * An ensemble starts on ZooKeeper's files, as after a restore. Server 3 imports them, and the others copy its state.

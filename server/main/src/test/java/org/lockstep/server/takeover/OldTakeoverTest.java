@@ -18,9 +18,9 @@ import org.lockstep.files.FeatureLevelMark;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.serving.TestServer;
 import org.lockstep.wire.door.FreePorts;
-import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.ZooKeeperData;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.recovery.Exporter;
 
 /** The servers of an early release had agreed on a takeover, and were stopped before they had imported the data. */
 @Tag("slow")

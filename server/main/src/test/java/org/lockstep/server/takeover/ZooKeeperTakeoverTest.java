@@ -29,8 +29,8 @@ import org.lockstep.server.ExitCode;
 import org.lockstep.server.LockstepServer;
 import org.lockstep.server.StartException;
 import org.lockstep.server.serving.TestServer;
-import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.io.Progress;
+import org.lockstep.zkfiles.recovery.Exporter;
 
 /** What can go wrong around a takeover, and after it. */
 @Tag("slow")

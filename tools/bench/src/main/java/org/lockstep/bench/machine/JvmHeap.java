@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.lockstep.server.doctor.RunningServer;
+import org.lockstep.server.process.RunningServer;
 
 /**
  * The live heap of another JVM on this machine, after a collection forced with {@code jcmd}.

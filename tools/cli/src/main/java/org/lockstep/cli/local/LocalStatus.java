@@ -12,7 +12,7 @@ import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ConfigOutline;
 import org.lockstep.server.config.ConfigOutline.ClientAddress;
 import org.lockstep.server.config.Setting;
-import org.lockstep.server.doctor.RunningServer;
+import org.lockstep.server.process.RunningServer;
 import org.lockstep.server.tls.ServerStores;
 import org.lockstep.server.tls.ToolTls;
 import org.lockstep.wire.IoErrors;

@@ -10,7 +10,7 @@ import org.lockstep.server.config.ConfigException;
 import org.lockstep.server.config.ConfigOutline;
 import org.lockstep.server.config.ConfigOutline.ClientAddress;
 import org.lockstep.server.config.Setting;
-import org.lockstep.server.doctor.RunningServer;
+import org.lockstep.server.process.RunningServer;
 
 /**
  * The wait in {@code zkServer.sh start}. It ends when the new process exits or listens for clients, by which time the

@@ -55,7 +55,6 @@ import org.lockstep.store.table.Parity;
 import org.lockstep.wire.JuteWriter;
 import org.lockstep.wire.OpCode;
 import org.lockstep.wire.Perms;
-import org.lockstep.zkfiles.Exporter;
 import org.lockstep.zkfiles.ZooKeeperDataException;
 import org.lockstep.zkfiles.io.Progress;
 import org.lockstep.zkfiles.recovery.Findings.Coverage;

@@ -1,4 +1,4 @@
-package org.lockstep.zkfiles;
+package org.lockstep.zkfiles.recovery;
 
 import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
@@ -26,9 +26,14 @@ import org.lockstep.log.order.LmdbLog;
 import org.lockstep.replica.disk.Positions;
 import org.lockstep.store.StateStore;
 import org.lockstep.store.upgrade.OldFiles;
+import org.lockstep.zkfiles.OwnSnapshot;
+import org.lockstep.zkfiles.SnapshotWriter;
+import org.lockstep.zkfiles.StoredTree;
+import org.lockstep.zkfiles.ZooKeeperData;
+import org.lockstep.zkfiles.ZooKeeperDataException;
+import org.lockstep.zkfiles.ZooKeeperFiles;
+import org.lockstep.zkfiles.ZooKeeperFilesRecord;
 import org.lockstep.zkfiles.io.Progress;
-import org.lockstep.zkfiles.recovery.Findings;
-import org.lockstep.zkfiles.recovery.Survivor;
 
 /** Writes the state of a server that has been stopped so that Apache ZooKeeper starts from it. */
 public final class Exporter {

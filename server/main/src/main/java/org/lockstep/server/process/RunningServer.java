@@ -1,4 +1,4 @@
-package org.lockstep.server.doctor;
+package org.lockstep.server.process;
 
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -22,7 +22,7 @@ public final class RunningServer {
     private static final String LISTENING = "0A";
 
     /** Who holds a port that is in use. */
-    enum Owner {
+    public enum Owner {
         THIS_SERVER,
         OTHER,
         /** The server seems to be running, but its sockets cannot be inspected. */
@@ -42,7 +42,7 @@ public final class RunningServer {
     }
 
     /** Follows the pid in the directory's lock file. Does not try the lock, which could make a starting server fail. */
-    static RunningServer of(Path dataDir) {
+    public static RunningServer of(Path dataDir) {
         Path lock = dataDir.resolve(DirectoryLock.FILE_NAME);
         long pid = pidIn(lock);
         if (pid == 0 || ProcessHandle.of(pid).isEmpty()) {
@@ -75,16 +75,16 @@ public final class RunningServer {
     }
 
     /** Whether the process is known to have the directory open. */
-    boolean isConfirmed() {
+    public boolean isConfirmed() {
         return this != NONE && ownerOfOtherPorts != Owner.UNKNOWN;
     }
 
-    long pid() {
+    public long pid() {
         return pid;
     }
 
     /** Whether a signal or a debugger has stopped the server's process. */
-    boolean isSuspended() {
+    public boolean isSuspended() {
         try {
             return isConfirmed()
                     && Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
@@ -100,7 +100,7 @@ public final class RunningServer {
         return listeningPorts(process, openFiles(process));
     }
 
-    Owner ownerOf(int port) {
+    public Owner ownerOf(int port) {
         return ports.contains(port) ? Owner.THIS_SERVER : ownerOfOtherPorts;
     }
 
