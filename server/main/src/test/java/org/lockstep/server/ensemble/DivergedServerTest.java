@@ -131,7 +131,7 @@ class DivergedServerTest {
             assertTrue(gauge(ensemble, 2, "state.digest_mismatches") > 0);
             assertEquals(List.of(1L, 0L), quarantined(ensemble, 1, 2));
             Thread.sleep(2500); // read-only mode would have begun
-            assertTrue(log.has("connections: its state differs"));
+            assertTrue(log.has("refuses clients: its state differs"));
             for (int id : List.of(1, 2)) {
                 assertTrue(ensemble.word(id, "mntr").endsWith("zk_state_disputed\t1\n"), "server " + id);
                 assertThrows(IOException.class, () -> new TestClient(ensemble.clientPort(id)), "server " + id);
