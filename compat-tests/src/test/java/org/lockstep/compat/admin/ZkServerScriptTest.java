@@ -325,7 +325,7 @@ class ZkServerScriptTest {
         Path foreign = Files.writeString(zooKeepers.resolve("snapshot.1"), "ZKSN\0\0\0\2....");
         assertEquals(1, initialize.run("--force", file).code());
         Files.delete(foreign);
-        assertEquals(1, initialize.run(file).code());
+        assertEquals(1, initialize.run("--myid=5", file).code());
         assertEquals(0, initialize.run("--force", file).code());
         assertFalse(Files.exists(zooKeepers), "or the server would start from its snapshot");
         assertTrue(initialize.run("--myid=99999999999999999999", file).err().contains("is not a server id"));
