@@ -342,7 +342,8 @@ class RunbookTest {
         ServerProcess server = embedded(options -> options.set("snapshotIntervalMillis", "20"));
         Files.createFile(Files.createDirectories(server.dataDir()).resolve("version-2"));
         server.start();
-        Await.until(server, () -> !server.mntr().get("zk_snapshot_overdue_seconds").equals("0"));
+        Await.until(
+                server, () -> !server.mntr().get("zk_snapshot_overdue_seconds").equals("0"));
 
         shell(server).sees(first(), "warn .*[Ss]napshot");
     }

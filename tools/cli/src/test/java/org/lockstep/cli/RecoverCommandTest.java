@@ -103,7 +103,8 @@ class RecoverCommandTest {
         done.assertIs(0, "standalone server", "Recovered as ensemble");
         Path backup = Path.of(done.text().replaceFirst("(?s).*The old data is in ([^\r\n]*).*", "$1"));
         Map<Path, Integer> kept = contents(backup);
-        contents(data.resolve("version-2")).forEach((file, sum) -> kept.put(Path.of("version-2").resolve(file), sum));
+        contents(data.resolve("version-2"))
+                .forEach((file, sum) -> kept.put(Path.of("version-2").resolve(file), sum));
         assertEquals(before, kept, "the snapshots stay where they are");
         assertNotEquals(before, contents(data));
     }
