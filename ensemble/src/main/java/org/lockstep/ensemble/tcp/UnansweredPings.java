@@ -19,7 +19,7 @@ final class UnansweredPings {
     private long progressedAt;
     /** Since the first unanswered ping. */
     private long recentBytes;
-    /** Between that ping and the one before it. They may still be under way. */
+    /** Between that ping and the one before it. They may still be in flight. */
     private long earlierBytes;
 
     void moved(int bytes) {

@@ -125,7 +125,7 @@ public final class Checkpointer {
         return current == null;
     }
 
-    /** Whether the checkpoint under way has not fitted on the disk so far. It is tried again until it does. */
+    /** Whether the current checkpoint has not fitted on the disk so far. It is tried again until it does. */
     public boolean lacksSpace() {
         return lacksSpace;
     }
