@@ -50,6 +50,9 @@ import org.lockstep.zkfiles.recovery.Findings.Coverage;
  */
 @NullMarked
 public final class Survivor implements AutoCloseable {
+    private static final String REPLAYED_BEHIND_A_GAP =
+            ". The later requests were run again without it, so some can have other results than their clients got";
+
     private final StoppedDirectory source;
     private final Path scratch;
     private final DataDirectory work;
@@ -263,7 +266,8 @@ public final class Survivor implements AutoCloseable {
         while (!losses.isEmpty() && losses.firstKey().compareTo(next) < 0) {
             Instant time = lastSlot == null ? null : timeOf(lastSlot);
             damagedLog(losses.pollFirstEntry().getValue() + ", after zxid " + ZooKeeperData.hex(state.lastZxid())
-                    + (time == null ? "" : " of " + time));
+                    + (time == null ? "" : " of " + time)
+                    + (next.viewId() == Long.MAX_VALUE ? "" : REPLAYED_BEHIND_A_GAP));
             safeZxid = Math.min(safeZxid, state.lastZxid());
         }
     }

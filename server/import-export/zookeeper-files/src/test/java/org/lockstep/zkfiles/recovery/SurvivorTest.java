@@ -318,6 +318,7 @@ class SurvivorTest {
         assertTrue(
                 cut.findings().problems().get(1).startsWith("the log entry 1/2.0 is lost, after zxid 0x100000002"),
                 cut::toString);
+        assertTrue(cut.findings().problems().get(1).contains("can have other results"), cut::toString);
 
         deleteLog();
         assertEquals(List.of("/a"), replay().znodes());
