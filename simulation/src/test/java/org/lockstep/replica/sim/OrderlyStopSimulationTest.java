@@ -93,6 +93,8 @@ class OrderlyStopSimulationTest {
     private static long restartWithStateCopy(Simulation simulation) {
         World world = simulation.world();
         Machine source = simulation.machine(2);
+        source.process().execute(() -> WriteProbe.submit(source, VALUE, () -> {})); // an empty server is no fault
+        world.runUntil(world.now() + 2000 * MILLI);
         simulation.machine(1).kill(false);
         source.directory().setExtraLogBytesMax(0);
         for (int i = 0; i < 200; i++) {
