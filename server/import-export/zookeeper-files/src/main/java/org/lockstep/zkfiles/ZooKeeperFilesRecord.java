@@ -1,5 +1,7 @@
 package org.lockstep.zkfiles;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -284,7 +286,7 @@ public final class ZooKeeperFilesRecord {
     /** Whether the data directory was put in place after {@code snapshot}. */
     public boolean wasPutBackAfter(Path snapshot) throws IOException {
         return snapshot.getFileSystem().supportedFileAttributeViews().contains("unix")
-                && changeTime(file.getParent()).isAfter(changeTime(snapshot));
+                && changeTime(requireNonNull(file.getParent())).isAfter(changeTime(snapshot));
     }
 
     private static Instant changeTime(Path path) throws IOException {
